@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import re
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -48,7 +49,7 @@ def test_a_broken_expectation_is_a_cause_that_breaks_no_function(in_process: InP
     assert ended.code == EXIT_FAILED
     diagnosis = read_json(record / "diagnosis.json")
     [cause] = diagnosis["causes"]
-    assert cause["title"].startswith('expectation "the shop is public" is broken in the simulation: an external host cannot reach shop1')
+    assert cause["title"].startswith('expectation "the shop is public" failed (simulated): an external host cannot reach shop1')
     assert cause["impact"]["functions"] == {}
     assert junit_outcomes(record) == {SHOP["name"]: "Failure", PRIVATE["name"]: "passed"}
     for report in ("screen.txt", "report.md", "report.html"):
@@ -64,6 +65,49 @@ def test_the_printed_trace_shows_the_same_reason(in_process: InProcess) -> None:
     assert "The virtual topology delivers tcp/80 and its replies" in traced.text, traced.output
 
 
+def test_the_report_draws_the_path_and_does_not_call_a_simulation_direct_evidence(in_process: InProcess) -> None:
+    _ended, record = analyse(in_process, "ha-healthy-2", SHOP)
+    page = (record / "report.html").read_text()
+    places = re.findall(r'(?s)<li><div class="place as-(\w+)">.*?<p><b>(.*?)</b>', page)
+    assert places == [*(("neutral", name) for name in ("an external host", "edge", "public", "r-globex", "shop")), ("fault", "shop1")]
+    assert "<b>security group servers:</b> stops the connection" in page
+    assert "connections of shop1 are not as expected" in page
+    for report in (page, (record / "report.md").read_text()):
+        assert "direct evidence" not in report
+    assert read_json(record / "diagnosis.json")["causes"][0]["certainty"] == "direct evidence"
+
+
+@pytest.mark.parametrize("source", ["analyse", "a variable"])
+def test_the_command_to_confirm_fails_until_the_expectation_is_met(in_process: InProcess, source: str) -> None:
+    in_process.write("expectations.yml", {"expectations": [SHOP]})
+    record = replay(in_process, "ha-healthy-2").path
+    if source == "analyse":
+        in_process.play("troubleshoot")
+        [record] = in_process.records()
+        analyse(in_process, record, SHOP)
+    else:
+        in_process.write("more.yml", {"all": {"vars": {"midonet_expectations": "expectations.yml"}}})
+        in_process.play("troubleshoot", "-i", "more.yml")
+        [record] = in_process.records()
+        in_process.write("more.yml", {"all": {}})
+    [cause] = read_json(record / "diagnosis.json")["causes"]
+    confirm = shlex.split(cause["confirm"][0])
+    ended = in_process.run(*confirm)
+    assert (ended.code, "1 expectation broken" in ended.text) == (EXIT_FAILED, True), ended.output
+    replay(in_process, "ha-healthy")
+    assert "packets: 1 met" in in_process.run(*confirm).text
+
+
+def test_entries_that_one_rule_breaks_are_one_cause_but_keep_their_cases_and_waivers(in_process: InProcess) -> None:
+    entries = [{**SHOP, "name": f"partner {number}", "from": f"198.18.{2 * number}.0/24"} for number in range(7)]
+    in_process.write("waivers.yml", [{"check": "topology.expectations", "subject": "partner 3", "reason": "left", "until": "2099-01-01"}])
+    _ended, record = analyse(in_process, "ha-healthy-2", *entries, midonet_waivers="waivers.yml")
+    [cause] = read_json(record / "diagnosis.json")["causes"]
+    assert cause["title"] == "6 expectations failed (simulated) at security group servers"
+    assert sorted(re.findall(r"--remote-ip (\S+)", cause["remedy"])) == sorted(one["from"] for one in entries if one["name"] != "partner 3")
+    assert junit_outcomes(record) == {entry["name"]: "Failure" for entry in entries} | {"partner 3": "Skipped"}
+
+
 def test_expectations_that_are_met_leave_the_run_healthy(in_process: InProcess) -> None:
     ended, record = analyse(in_process, "ha-healthy", SHOP, PRIVATE)
     assert (ended.code, set(junit_outcomes(record).values())) == (EXIT_OK, {"passed"})
@@ -72,7 +116,7 @@ def test_expectations_that_are_met_leave_the_run_healthy(in_process: InProcess) 
 def test_a_name_that_matches_nothing_makes_the_run_incomplete(in_process: InProcess) -> None:
     ended, record = analyse(in_process, "ha-healthy", SHOP, TYPO)
     assert (ended.code, read_json(record / "diagnosis.json")["verdict"]["outcome"]) == (EXIT_FAILED, "incomplete")
-    assert 'expectation "typo" was not verified: no virtual port has bd1' in ended.text
+    assert 'expectation "typo" was not verified: no VM is called bd1 (did you mean "db1"?)' in ended.text
     assert junit_outcomes(record)["typo"] == "Skipped"
 
 
@@ -172,13 +216,21 @@ def test_an_incident_lasts_while_its_expectation_is_broken_whatever_the_reason(t
     assert timer.run("cloud-healthy", {**telnet, "name": "renamed"}) == first
 
 
-def test_two_expectations_that_one_group_breaks_have_an_incident_each(timer: Timer) -> None:
+def test_two_expectations_that_lack_different_rules_of_one_group_have_an_incident_each(timer: Timer) -> None:
     telnet = {**SHOP, "name": "telnet", "service": "tcp/23"}
     of_shop = timer.run("ha-healthy-2", SHOP)
     of_both = timer.run("ha-healthy-2", SHOP, telnet)
     assert of_shop < of_both
     assert timer.run("ha-healthy", SHOP, telnet) == of_both - of_shop
     assert 'fixed: expectation "the shop is public"' in timer.screen
+
+
+def test_entries_that_one_rule_breaks_share_an_incident_until_the_last_is_met_or_given_up(timer: Timer) -> None:
+    partner = {**SHOP, "name": "partner", "from": "198.18.0.0/24"}
+    shared = timer.run("ha-healthy-2", SHOP, partner)
+    assert len(shared) == 1
+    assert timer.run("ha-healthy-2", partner) == shared
+    assert timer.run("ha-healthy", SHOP, partner) == set()
 
 
 @pytest.mark.parametrize("other", [PRIVATE, {**SHOP, "expect": "blocked"}], ids=["deleted", "edited"])
@@ -218,8 +270,9 @@ VALID = "expectations:\n  - name: a\n    from: web1\n    to: db1\n    service: t
         (VALID.replace("reaches", "reach"), ':6: expect: "reach" is not one of'),
         (VALID.replace("    service: tcp/22\n", ""), ":5: expect: reaches needs a service"),
         (VALID.replace("    to: db1\n", ""), ':2: "to" is missing'),
-        (VALID.replace("db1", "{project: acme}"), "write project:NAME and network:NAME without a space"),
+        (VALID.replace("db1", "{project: acme}"), "write project:NAME, network:NAME and group:NAME without a space"),
         (VALID.replace("db1", "projects:acme"), ':4: to: unknown word "projects" (did you mean "project"?)'),
+        (VALID.replace("db1", "security_group:db"), ':4: to: unknown word "security_group" (did you mean "group"?)'),
         (VALID.replace("db1", "metadata"), ':4: to: "metadata" cannot be an end'),
         (VALID.replace("db1", "2001:db8::/32"), "only IPv4 is simulated"),
         (VALID.replace("web1", "10.0.0.0/33"), ':3: from: "10.0.0.0/33" is not a valid prefix'),

@@ -126,12 +126,12 @@ checks:
     # Without the default key, an expectation stays the same subject whichever object breaks it.
     subject: {kind: expectation, name: name, key: "''"}
     rests_on: [name]
-    keeps: [scope, definition]
+    keeps: [scope, definition, expect, vm_names, vm_count, repairs, decider, places, place_kinds, decided_at]
     unknown_when: state == 'unknown'
     fails_when: state == 'broken'
     info_when: state == 'holds'
     message:
-      fail: 'expectation "{name}" is broken in the simulation: {text}{changed:aside}{extent:aside}{scope:aside}'
+      fail: 'expectation "{name}" failed (simulated): {text}{changed:aside}{extent:aside}{scope:aside}'
       unknown: 'expectation "{name}" was not verified: {text}'
       info: "{text}{scope:aside}"
     remedy:
@@ -142,9 +142,9 @@ checks:
       label: broken expectations
       caption: expectation broken
       proof: {module: 'topology_info -a id={decided_by}', output: topology.rules, line: '{decided_by}'}
-      volatile: [key, objects, decided_by, changed]
+      volatile: [key, objects, decided_by, changed, vm_names, vm_count, repairs, decider, decision, places, place_kinds, decided_at]
     causes:
-      split_by: name
+      split_by: decision
 
   - id: topology.disabled
     asserts: The routers, networks, firewalls and DHCP that running VMs use are enabled.

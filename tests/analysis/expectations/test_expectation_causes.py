@@ -77,7 +77,7 @@ def test_only_a_fault_that_decides_explains_an_expectation(cloud, symptoms, caus
     found_symptoms, found_causes = set(), set()
     for cause in diagnose(cloud, tmp_path, *symptoms, *causes)["causes"]:
         checks = {finding["check"] for finding in cause["findings"]}
-        assert CHECK not in checks or len(cause["findings"]) == 1, "an expectation shares its cause with nothing"
+        assert CHECK not in checks or checks == {CHECK}, "an expectation shares its cause with no other check"
         (found_causes if CHECK in checks else found_symptoms).update(broken_expectations(cause))
     assert (found_symptoms, found_causes) == (set(symptoms), set(causes))
 
@@ -92,9 +92,17 @@ def test_the_change_that_made_the_rule_decide_is_named(expectation, change, tmp_
     assert change in result["message"]
 
 
-def test_a_rule_for_one_external_address_is_not_offered_as_the_whole_fix(tmp_path):
-    outward, inward = diagnose(EditedCloud(), tmp_path, "db1 reaches internet tcp/80", "web1 reaches db1 tcp/23")["expectations"]
-    assert ("only an example" in outward["remedy"], "only an example" in inward["remedy"]) == (True, False)
+def test_expectations_are_one_cause_only_if_one_rule_or_setting_breaks_them(tmp_path):
+    expected = [
+        {"app2 reaches internet icmp", "app2 reaches db1 icmp", "network:app reaches 198.18.0.0/15 tcp/443"},  # SNAT is disabled
+        {"app1 reaches db2 icmp"},  # the same router has no interface there
+        {"web1 reaches db2 tcp/5432", "db1 reaches db2 tcp/5432"},
+        {"web1 reaches db2 tcp/22"},  # the same group lacks another rule
+        {"internet blocked db1 tcp/80", "198.18.0.0/15 blocked web2,db1 tcp"},
+        {"internet blocked web1 tcp/80"},  # the same service, by the rule of another group
+    ]
+    causes = diagnose("cloud-changed-2", tmp_path, *sorted(set().union(*expected)))["causes"]
+    assert sorted(sorted(broken_expectations(cause)) for cause in causes) == sorted(map(sorted, expected))
 
 
 def test_a_leftover_address_is_to_be_deleted_and_not_the_rule_that_it_slips_through(tmp_path):

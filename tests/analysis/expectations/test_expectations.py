@@ -52,6 +52,7 @@ def states(cloud, source, destination, service) -> tuple[str, str]:
     [
         ("cloud-healthy", "cloud-changed-2", ("network:app", "internet", "reaches", "tcp/443"), "SNAT is disabled on router r-beta"),
         ("cloud-healthy", "cloud-changed-2", ("web?", "db2", "reaches", "tcp/5432"), "security groups of port db2 (locked) lets tcp/5432"),
+        ("cloud-healthy", "cloud-changed-2", ("web1", "db2", "reaches", "tcp/5432"), "group locked was changed 85 s before this run"),
         ("cloud-healthy", "cloud-changed-2", ("internet", "pub1", "blocked", "tcp"), "port pub1 has no port security"),
         (
             "cloud-healthy",
@@ -59,7 +60,7 @@ def states(cloud, source, destination, service) -> tuple[str, str]:
             ("internet", "network:db", "blocked"),
             "db1 at 203.0.113.22 on tcp/80: security group db lets",
         ),
-        ("ha-healthy", "ha-healthy-2", ("internet", "shop1", "reaches", "tcp/80"), "security group servers was changed at 16:13:18 UTC"),
+        ("ha-healthy", "ha-healthy-2", ("internet", "shop1", "reaches", "tcp/80"), "UTC by Neutron (before: an ingress rule for tcp/80)"),
     ],
 )
 def test_a_real_change_breaks_an_expectation_that_its_twin_meets(twin, changed, entry, reason):
@@ -92,6 +93,41 @@ def test_an_exception_leaves_out_only_what_it_names():
     assert result(*only_web, except_from="web1").text.startswith("web2 reaches db1 on tcp/5432")
 
 
+@pytest.mark.parametrize(
+    ("entry", "pairs"),
+    [
+        (("web*", "network:db", "reaches", "tcp/5432"), "3 pairs break it: from web1 to db2, from web2 to db1 and db2"),
+        (("web*", "network:db", "blocked", "tcp/5432"), ""),
+        ((["web1", "db1", "db2"], "db?", "reaches", "tcp/99"), "4 pairs break it: from db1, db2 and web1 to db1 and db2"),
+        (("db?", "db?", "reaches", "tcp/99"), "2 pairs break it: among db1 and db2"),
+        (("app?", ["pub1", "db1"], "blocked", "tcp/22"), ""),
+        (("db2", ["internet", "10.0.2.1"], "reaches", "icmp"), "2 pairs break it: from db2 to 10.0.2.1 and external hosts"),
+        (("internet", ["db2", "web1", "app2"], "reaches", "tcp/80"), "2 pairs break it: from external hosts to app2 and db2"),
+    ],
+)
+def test_only_the_pairs_that_break_an_expectation_are_named(entry, pairs):
+    broken = result("cloud-changed-2", *entry)
+    assert (broken.state, broken.extent) == ("broken", pairs)
+
+
+@pytest.mark.parametrize("expect", ["reaches", "blocked"])
+def test_many_pairs_are_counted_exactly_and_described_briefly(expect):
+    vms = ["app1", "app2", "db1", "db2", "pub1", "web1", "web2"]
+    singly = [expectation(source, destination, expect, "icmp") for source in vms for destination in vms if source != destination]
+    *singles, whole = verify(real_topology("cloud-changed-2"), [*singly, expectation("all", "all", expect, "icmp")])
+    assert whole.extent.startswith(f"{sum(single.state == 'broken' for single in singles)} pairs break it: from ")
+    assert whole.extent.count("from ") == 3
+
+
+def test_a_security_group_stands_for_its_members_in_one_project():
+    topology = real_topology("ha-healthy-2")
+    shop = next(port for port in topology.neutron.ports.values() if port.name == "shop1")
+    for name in (f"{shop.project}/servers", *shop.security_groups):
+        assert result(topology, "internet", f"group:{name}", "reaches", "tcp/80").vm_names == ["shop1"]
+    assert result("cloud-changed-2", "group:db", "db2", "reaches", "tcp/99").vm_names == ["db1", "db2", "web2"]
+    assert result("cloud-changed-2", "web?", "db1", "reaches", "tcp/5432", except_from="group:db").state == "holds"
+
+
 def test_a_floating_ip_that_leads_to_the_wrong_vm_is_not_blocked():
     topology = editable_topology("cloud-healthy")
     assert states(topology, "internet", "203.0.113.22", "tcp/80") == ("holds", "broken")
@@ -122,7 +158,12 @@ def test_a_withdrawn_default_route_does_not_satisfy_blocked():
 @pytest.mark.parametrize(
     ("record", "entry", "exceptions", "reason"),
     [
-        ("cloud-healthy", ("web9", "db1"), {}, "no virtual port has web9"),
+        ("cloud-healthy", ("mail", "db1"), {}, "no virtual port has mail"),
+        ("demo-healthy", ("internet", "acme/wbe1"), {}, 'no VM is called acme/wbe1 (did you mean "acme/web1"?)'),
+        ("demo-healthy", ("internet", "acme/mail"), {}, "give the VM's UUID"),
+        ("demo-healthy", ("internet", "project:acne"), {}, '(did you mean "project:acme"?)'),
+        ("demo-healthy", ("internet", "group:acme/wbe"), {}, '(did you mean "group:acme/web"?)'),
+        ("ha-healthy", ("internet", "group:servers"), {}, "group:servers is ambiguous"),
         ("cloud-healthy", ("mail*", "db1"), {}, "mail* matches no VM"),
         ("cloud-healthy", ("project:acme", "db1"), {}, "project:acme matches no VM"),
         ("cloud-healthy", ("app1", "network:dmz"), {}, "network:dmz matches no VM"),
@@ -269,6 +310,11 @@ def test_a_drafted_file_notices_what_is_lost_and_what_is_opened():
     expectations = [entry for project in projects_of(before) for entry in drafted(before, project)]
     broken = {entry.name for entry in verify(after, expectations) if entry.state == "broken"}
     assert broken >= {"web1 and web2 to db2", "no other VM of the project is open to the internet"}
+
+
+def test_a_drafted_entry_is_named_for_what_it_says():
+    names = {entry.name for entry in drafted(real_topology("demo-healthy"), "acme")}
+    assert names >= {"db1 and db2 reach each other", "tcp/22 to web1 and web2 is restricted"}
 
 
 def test_an_unknown_project_gets_no_file():

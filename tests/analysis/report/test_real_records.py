@@ -95,7 +95,7 @@ def test_a_blocked_trace_mentions_a_recent_change_of_rules_only_for_the_service_
     def summary(service: str) -> str:
         return ask(topology, build_question(topology, *ends, Traffic(parse_service(service)))).summary
 
-    assert "before: security group rules" in summary("tcp/5432")
+    assert "before: an ingress rule for tcp/5432" in summary("tcp/5432")
     assert summary("tcp/22").endswith("lets tcp/22 in from 10.0.1.11")
 
 

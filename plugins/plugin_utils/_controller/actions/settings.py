@@ -86,7 +86,9 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
             action.show_progress(sentence(t"reading the variables of {len(inventory.play_hosts):host}"))
         hosts = _hosts_to_collect(playbook, settings, criteria, default_groups)
         tests_connectivity = _wants_connectivity(playbook, settings, criteria)
-    command_options = command_line_options(settings.extra_vars, task) | settings.command_line_thresholds()
+    # An importing playbook may have set the file of expectations. A command without it could not fail for them.
+    repeated = settings.extra_vars | ({"midonet_expectations": options.expectations} if criteria.expectations else {})
+    command_options = command_line_options(repeated, task) | settings.command_line_thresholds()
     if tests_connectivity and not task.check_mode:  # suggested commands must repeat the test, if it really ran
         command_options["midonet_connectivity"] = "true"
     return Invocation(

@@ -15,8 +15,9 @@ from ..record.record import Record
 def command_line(record: Record) -> dict[str, Any]:
     """Return the options that the run was started with, by name, for use in the commands that reports suggest.
 
-    Options that other playbooks would reject are dropped, and a later analysis ("judged_by") may override the record directory. Inventories
-    inside the record are dropped too, because a record is untrusted and an inventory can be a program.
+    Options that other playbooks would reject are dropped, and a later analysis ("judged_by") adds the files and thresholds that it was
+    given, and may override the record directory. Inventories inside the record are dropped too, because a record is untrusted and an
+    inventory can be a program.
     """
     record_directory = record.path.resolve()
 
@@ -26,7 +27,9 @@ def command_line(record: Record) -> dict[str, Any]:
             return False
         return not Path(os.path.realpath(inventory)).is_relative_to(record_directory)
 
-    options = {name: value for name, value in record.run.given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
+    of_analysis = record.run.judged_by.get("given")
+    given = record.run.given | (of_analysis if isinstance(of_analysis, dict) else {})
+    options = {name: value for name, value in given.items() if name.removeprefix("midonet_") not in RESTRICTED_OPTIONS}
     if record.original_run.options.checks and "midonet_checks" not in record.run.given:
         options["midonet_checks"] = []  # overrides the inventory's selection
     if "record_dir" in record.run.judged_by:

@@ -16,6 +16,7 @@ Only roots with the same check and status are grouped. The steps run in this ord
   fleet             half of the fleet or more fails in the same way, which points to something shared or to the check itself
 
 paths.py has the steps for findings with two ends. Findings from logs skip these steps: they are grouped by their message (message).
+So do broken expectations: those that one rule or setting decides are one group (decision).
 
 Finally, roots of any check are grouped if one unevaluated finding could explain them all (suspect).
 
@@ -35,7 +36,7 @@ from msgspec.structs import replace
 
 from ..check_files.needed_values import majority_field
 from ..grouping import group_by
-from ..model import CONSEQUENCE, LAYERS, Finding, PossibleCause
+from ..model import CONSEQUENCE, EXPECTATIONS_CHECK, LAYERS, Finding, PossibleCause
 from ..texts import sentence
 from .finding_index import PASSED, FindingIndex
 from .groups import BY_CONFIGURED_VALUE, SEVERAL, FindingGroup, Grouped, findings_of, hosts_of, merge, sorted_union, without
@@ -102,8 +103,8 @@ def _group_check(roots: Sequence[Finding], index: FindingIndex, client_checks: f
     Each step takes the roots that it can attribute to a configured value, an object, a path or a host, and leaves the rest to the next.
     Groups on single hosts are then merged across hosts.
 
-    Two kinds skip these steps: warnings that became failures because they apply to all subjects form one group, and findings from logs are
-    grouped by message.
+    Three kinds skip these steps: warnings that became failures because they apply to all subjects form one group, as do expectations,
+    which `split_by` has divided by what decides them. Findings from logs are grouped by message.
 
     Args:
         client_checks: The IDs of the checks in which a client reports on its connection to a server.
@@ -114,6 +115,8 @@ def _group_check(roots: Sequence[Finding], index: FindingIndex, client_checks: f
     if len(roots) == 1:
         return [_group_of_one(roots[0], index)]
     check = roots[0].check
+    if check == EXPECTATIONS_CHECK:
+        return [FindingGroup(tuple(roots), grouped_by="decision", in_common=roots[0].values["decider"])]
     if index.traits[check].from_log:
         return _group_by_message(roots)
     groups, remaining = _group_by_shared_value(roots, index, is_client_check=check in client_checks)

@@ -18,6 +18,7 @@ from .groups import FindingGroup, hosts_of, pairs_of
 
 # The number of names in a title before the rest are counted.
 _MAX_NAMES = 4
+_MAX_REPAIRS = 8
 
 _Witnesses = Mapping[str, Mapping[str, Iterable[str]]]  # check that needs confirmation → host → the hosts that cannot reach it
 
@@ -30,9 +31,19 @@ def description(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check
     """
     if group.grouped_by == "rack" and (rack_texts := traits[group.findings[0].check].in_whole_rack):
         return rack_texts.title.format(rack=group.in_common, n=len(group.hosts))
+    if group.grouped_by == "decision":
+        return _description_of_expectations(group)
     statement = _title(group, traits, witnesses_by_check)
     quoted, *details = split_details(group.findings[0].message.rstrip("."))
     return "; ".join([statement, *details]) if quoted in statement else statement
+
+
+def _description_of_expectations(group: FindingGroup) -> str:
+    """Describe the expectations that one rule or setting breaks, with the first one's example."""
+    values = group.findings[0].values
+    names = join_names([f'"{finding.subject.name}"' for finding in group.findings])
+    title = f"{len(group.findings):,} expectations failed (simulated) at {group.in_common}"
+    return "; ".join(filter(None, (title, f"they are {names}", f"for example, {values['text']}", values.get("changed"))))
 
 
 def _message_without_details(finding: Finding) -> str:
@@ -157,6 +168,8 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
         return f"Check first that {group.in_common} is right in {traits[first.check].configured_in}. If it is: {first.remedy}"
     if group.grouped_by == "path":  # one pair is enough to find the fault
         return _remedy_for_path(group) or group.findings[0].remedy
+    if group.grouped_by == "decision":
+        return _remedy_for_expectations(group.findings)
     with_remedy = (finding for finding in group.findings if finding.remedy)
     by_remedy = group_by(with_remedy, lambda finding: _without_names(finding, finding.remedy))
     is_one_of_several = len(by_remedy) > 1
@@ -164,6 +177,15 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
     if len(by_remedy) > _MAX_NAMES:
         sentences.append(f"diagnosis.json lists {len(by_remedy) - _MAX_NAMES:,} more.")
     return " ".join(sentences)
+
+
+def _remedy_for_expectations(findings: Sequence[Finding]) -> str:
+    """Return the first expectation's remedy, after the repairs that only the others need."""
+    first, *others = findings
+    repairs = dict.fromkeys(repair for finding in others for repair in finding.values["repairs"])
+    further = [repair for repair in repairs if repair not in first.values["repairs"]]
+    omitted = sentence(t"diagnosis.json has {len(further[_MAX_REPAIRS:]):more step}, with each expectation.", t"")
+    return " ".join(filter(None, (*further[:_MAX_REPAIRS], first.remedy, omitted)))
 
 
 def _remedy_for_network(group: FindingGroup) -> str:

@@ -10,7 +10,7 @@ from typing import Any, cast
 from msgspec.structs import asdict
 
 from ..host_access import access_problem
-from ..model import EXPECTATIONS_CHECK, Finding, Subject
+from ..model import EXPECTATIONS_CHECK, SIMULATED_CHECKS, Finding, Subject
 from ..record.diagnosis import (
     CauseEntry,
     Diagnosis,
@@ -24,7 +24,7 @@ from ..record.diagnosis import (
     SubjectEntry,
 )
 from ..texts import sentence
-from ..texts.plain import moment, plain
+from ..texts.plain import moment, natural_order, plain
 from ..texts.terms import FUNCTION_NAMES, FUNCTION_STATE_NAMES
 from ..topology.explain import names
 from ..topology.explain.events import Event
@@ -173,13 +173,31 @@ def impact_of(cause: NumberedCause) -> str:
     if impact["only_capacity"]:
         remaining_redundancy = impact["remaining_redundancy"]
         return "; ".join(["no VM is affected", *remaining_redundancy])
-    expectations = names.listing(f'"{plain(name)}"' for name in broken_expectations(cause))
-    parts = [f"not as expected: {expectations}"] if expectations else []
+    parts = list(filter(None, [_impact_on_expectations(cause)]))
     if impact["vm_count"]:
         parts.insert(0, sentence(t"affects {impact['vm_count']:VM}: {plain(_name_affected(impact))}", t"affects {impact['vm_count']:VM}"))
     elif impact["functions"]:
         parts.insert(0, "which VMs it affects, if any, is not known")
     return "; ".join(parts) or "nothing shows that a VM has lost connectivity"
+
+
+def _impact_on_expectations(cause: CauseEntry) -> str:
+    """Name the VMs of the expectations that are a cause, or else the expectations that it breaks; "" if there are none."""
+    own = [finding["values"] for finding in cause["findings"] if finding["check"] == EXPECTATIONS_CHECK]
+    vms = natural_order({name for values in own for name in values.get("vm_names", ())})
+    if not vms:
+        expectations = [f'"{plain(name)}"' for name in broken_expectations(cause)]
+        return sentence(t"breaks {len(expectations):expectation}: {names.listing(expectations)}", t"")
+    if all(values["vm_count"] == len(values["vm_names"]) for values in own):
+        return f"connections of {plain(names.listing(vms))} are not as expected"
+    count = max(len(vms), *(values["vm_count"] for values in own))  # a finding keeps only the first names
+    return f"connections of {'at least ' if len(own) > 1 else ''}{count:,} VMs are not as expected, such as {plain(vms[0])}"
+
+
+def certainty_of(cause: CauseEntry) -> str:
+    """Return the word for how well a cause is established. What only a simulation shows was not observed."""
+    is_simulated = all(finding["check"] in SIMULATED_CHECKS for finding in cause["findings"])
+    return "simulated" if is_simulated and cause["certainty"] == "direct evidence" else cause["certainty"]
 
 
 def _name_affected(impact: ImpactEntry) -> str:

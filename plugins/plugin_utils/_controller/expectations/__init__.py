@@ -7,6 +7,9 @@ ends           finds the VMs and addresses that the words under `from` and `to` 
 connections    turns an expectation into sets of connections, one for each sender
 verifier       simulates these sets; start at verify()
 examples       explains one connection that breaks an expectation
+path           lists the places that such a connection passes
+pairs          names the sources and destinations that break an expectation
+repairs        finds what it takes to meet it
+new_rules      writes the commands that add the rules which security groups lack
 drift          finds the differences from Neutron that decide such a connection
-draft          writes a first file from what a project allows now
 """

@@ -35,6 +35,7 @@ from .undecided import Undecided
 ANYBODY = "anybody"
 # A VM, or the UUID of the edge router at which external hosts enter.
 Sender = RunningVm | str
+EXTERNAL_HOSTS = "external hosts"
 
 _MAX_PAIRS = 100_000  # of a source's network and a destination, for each of which the address to use is chosen singly
 
@@ -80,7 +81,7 @@ class ConnectionSets:
         for address in _other_addresses(sources.members):
             yield Undecided(f"{address} belongs to no VM, so it cannot be a source", fix="Name the VMs that send.")
         vms = self._addressed_vms(sources.members)
-        wanted = self._services_of(expectation)
+        wanted = self.services_of(expectation)
         if expectation.must_reach:
             yield from self._required_of_vms(vms, destinations, wanted)
             yield from self._required_of_outside(sources, destinations, wanted)
@@ -109,7 +110,7 @@ class ConnectionSets:
 
     # Services
 
-    def _services_of(self, expectation: Expectation) -> Connections:
+    def services_of(self, expectation: Expectation) -> Connections:
         """Return an expectation's services after its exceptions. Fragments, and ICMP other than pings, count only if they are named."""
         space = self._space
         named = services(expectation.service)
@@ -325,6 +326,10 @@ class ConnectionSets:
     @cached_property
     def _outside_endpoint(self) -> ResolvedEndpoint:
         return resolve_endpoint(self._topology, EXTERNAL)
+
+
+def name_of(sender: Sender) -> str:
+    return sender.name if isinstance(sender, RunningVm) else EXTERNAL_HOSTS
 
 
 def _named_address(port: ResolvedEndpoint) -> str:

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import translate
 from functools import cache, cached_property
 
@@ -14,10 +14,11 @@ from msgspec import Struct, field
 from ..grouping import group_by
 from ..network.endpoint import EXTERNAL
 from ..network.ip import is_ipv4, is_ipv6, overlap, parse_network
+from ..schema import did_you_mean, is_typo
 from ..texts import sentence
-from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, VmIndex, resolve_vm
+from ..topology.endpoints.resolve import EndpointNotFound, ResolvedEndpoint, UnknownName, VmIndex, resolve_vm
 from ..topology.explain import names
-from ..topology.model import Topology
+from ..topology.model import Bridge, SecurityGroup, Topology
 from ..topology.relations import subnets_of
 from .file import Term
 from .undecided import Undecided
@@ -25,24 +26,32 @@ from .undecided import Undecided
 # The ports of one VM, or a single address in the cloud that no VM has, such as a VIP.
 Member = list[ResolvedEndpoint]
 
+_CORRECT_NAME = "Correct the name in the file of expectations."
 
-class End(Struct):
+
+class End(Struct, dict=True):
     """The sources or the destinations of an expectation, after its exceptions.
 
     Attributes:
         external: The terms for hosts beyond the uplinks: the internet and prefixes.
         except_external: The same for the exceptions.
+        groups: The UUIDs of the security groups that it names.
         doubt: Why further VMs may belong here. A broken connection counts nonetheless.
     """
 
     members: list[Member] = field(default_factory=list)
     external: list[Term] = field(default_factory=list)
     except_external: list[Term] = field(default_factory=list)
+    groups: list[str] = field(default_factory=list)
     doubt: Undecided | None = None
 
     @property
     def vm_ports(self) -> list[ResolvedEndpoint]:
         return [port for member in self.members for port in member if port["kind"] == "vm"]
+
+    @cached_property
+    def port_ids(self) -> set[str]:
+        return {port["port"] for port in self.vm_ports}
 
     @property
     def has_ipv6(self) -> bool:
@@ -71,6 +80,7 @@ class Ends:
             members=list(filter(None, members)),
             external=[term for part in parts for term in part.external],
             except_external=[term for part in exceptions for term in part.external],
+            groups=[group for part in parts for group in part.groups],
             doubt=next(filter(None, (part.doubt for part in parts)), None),
         )
         if not end.members and not end.external:
@@ -98,7 +108,10 @@ class Ends:
             case "project":
                 return End(self._vms_among(term, self._in_project(term)))
             case "network":
-                return End(self._vms_among(term, self._on_network(term)))
+                network = self._object_named(term, self._topology.bridges.values())
+                return End(self._vms_among(term, (port for port in self.vm_ports if port["network"] == network)))
+            case "group":
+                return self._resolve_group(term)
             case "all":
                 return End(self._vms_among(term, self.vm_ports))
 
@@ -107,10 +120,26 @@ class Ends:
         try:
             ports = resolve_vm(self._topology, term.written, self._index)
         except EndpointNotFound as error:
-            raise Undecided(str(error).rstrip("."), fix="Correct the name in the file of expectations.") from None
+            hint = _suggestion(term.value, self._vm_names()) if isinstance(error, UnknownName) else ""
+            # After an incomplete search, the name may be right.
+            is_misspelt = hint and not self._topology.directory.gaps
+            reason = f"no VM is called {term.written}" if is_misspelt else str(error).rstrip(".")
+            raise Undecided(reason + hint, fix=_CORRECT_NAME) from None
         if ports[0]["outside"]:
             return End(external=[Term(term.written, "prefix", f"{ports[0]['addresses'][0]}/32")])
         return End([ports])
+
+    def _vm_names(self) -> Iterator[str]:
+        return (alias for _port, aliases in self._aliases for alias in aliases)
+
+    def _resolve_group(self, term: Term) -> End:
+        """Resolve the members of a security group. Raises Undecided."""
+        neutron = self._topology.neutron
+        if not neutron.security_groups.was_read:
+            raise Undecided(f"the security groups were not read, so {term.written} is unknown", fix="Name its VMs instead.")
+        group = self._object_named(term, neutron.security_groups.values())
+        members = {port.id for port in neutron.ports_by_group.get(group, ())}
+        return End(self._vms_among(term, (port for port in self.vm_ports if port["port"] in members)), groups=[group])
 
     def _vms_among(self, term: Term, ports: Iterable[ResolvedEndpoint]) -> list[Member]:
         """Group the ports that a term matches by VM, in the order of their names. Raises Undecided if there are none."""
@@ -167,19 +196,28 @@ class Ends:
     def _in_project(self, term: Term) -> list[ResolvedEndpoint]:
         """Return the ports of the VMs of the project with this name or ID. Raises Undecided if several projects have the name."""
         ports = [port for port in self.vm_ports if term.value in _project_aliases(port["project"], port["project_name"])]
-        _reject_ambiguous(term, {str(port["project"]) for port in ports})
+        _reject_ambiguous(term, {str(port["project"]) for port in ports}, fix="Use the ID.")
+        if not ports:
+            _reject_typo(term, filter(None, (port["project_name"] for port in self.vm_ports)))
         return ports
 
-    def _on_network(self, term: Term) -> list[ResolvedEndpoint]:
-        """Return the ports of the VMs on the network with this UUID, NAME or PROJECT/NAME. Raises Undecided if there are several."""
-        networks = set()
-        for bridge in self._topology.bridges.values():
-            name = (bridge.name or "").lower()
-            projects = _project_aliases(bridge.project, self._topology.directory.projects.get(bridge.project or ""))
-            if term.value in (bridge.id, name, *(f"{project}/{name}" for project in projects)):
-                networks.add(bridge.id)
-        _reject_ambiguous(term, networks)
-        return [port for port in self.vm_ports if port["network"] in networks]
+    def _object_named(self, term: Term, objects: Iterable[Bridge | SecurityGroup]) -> str:
+        """Return the UUID of the network or group with this UUID, NAME or PROJECT/NAME, or "" if there is none.
+
+        Raises:
+            Undecided: There are several, or the name is misspelt.
+        """
+        aliases_by_id = {}
+        for one in objects:
+            name = (one.name or "").lower()
+            projects = _project_aliases(one.project, self._topology.directory.projects.get(one.project or ""))
+            aliases_by_id[one.id] = [name, *(f"{project}/{name}" for project in projects)]
+        found = {uuid: aliases for uuid, aliases in aliases_by_id.items() if term.value in (uuid, *aliases)}
+        qualified = {aliases[-1] for aliases in found.values()}
+        _reject_ambiguous(term, qualified if len(qualified) == len(found) else set(found), fix=f"Use the ID, or {term.kind}:PROJECT/NAME.")
+        if not found:
+            _reject_typo(term, (alias for aliases in aliases_by_id.values() for alias in aliases))
+        return next(iter(found), "")
 
     def _reject_cloud_prefix(self, term: Term) -> None:
         """Raise Undecided if a prefix may be meant for VMs: it overlaps a subnet of the cloud, and is not marked as external."""
@@ -208,6 +246,24 @@ def _project_aliases(project: str | None, name: str | None) -> list[str]:
     return [alias.lower() for alias in (project, name) if alias]
 
 
-def _reject_ambiguous(term: Term, ids: set[str]) -> None:
-    if len(ids) > 1:
-        raise Undecided(f"{term.written} is ambiguous: it fits {names.listing(sorted(ids))}", fix="Use the ID, or network:PROJECT/NAME.")
+def _reject_ambiguous(term: Term, candidates: set[str], fix: str) -> None:
+    if len(candidates) > 1:
+        raise Undecided(f"{term.written} is ambiguous: it fits {names.listing(sorted(candidates))}", fix=fix)
+
+
+def _reject_typo(term: Term, known: Iterable[str]) -> None:
+    if hint := _suggestion(term.value, known, prefix=f"{term.kind}:"):
+        raise Undecided(f"{term.written} matches no VM{hint}", fix=_CORRECT_NAME)
+
+
+def _suggestion(written: str, known: Iterable[str], prefix: str = "") -> str:
+    """Return ' (did you mean "x"?)' or "". A project and a name are compared separately, or all names in a project would be alike."""
+    parts = written.split("/")
+
+    def is_near(name: str) -> bool:
+        others = name.lower().split("/")
+        return len(others) == len(parts) and all(others) and all(map(is_typo, parts, others, strict=True))
+
+    near = list(filter(is_near, set(known)))
+    with_same_letters = [name for name in near if sorted(name.lower()) == sorted(written)]
+    return did_you_mean(prefix + written, (prefix + name for name in with_same_letters or near), lists_known=False)

@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ..network.endpoint import Endpoint, address, outside
 from ..network.ip import PRIVATE_NETWORKS, is_within
@@ -18,20 +19,24 @@ from ..topology import traceroute
 from ..topology.audit import Kind
 from ..topology.explain import changes, names, security_groups
 from ..topology.explain.drops import DropExplanation
+from ..topology.explain.names import NamedObject
 from ..topology.explain.remedies import delete_rule
 from ..topology.intent.deleted_ports import DeletedPorts
-from ..topology.model import Rule
+from ..topology.model import GroupRule, Rule
+from ..topology.relations import device_of
 from ..topology.running_vms import RunningVm
 from ..topology.simulation import Assumptions, DropReason, Step, StepKind
 from ..topology.simulation.nat import is_static
 from ..topology.symbolic import OUTSIDE
 from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.traceroute import DropExplainer, Question, Reachability, RoundTrip, trace_command
+from ..topology.traceroute.drop_explainer import as_explanation
 from ..topology.traceroute.narration import describe_accepting_rule
 from ..topology.traceroute.round_trip import describe_service
 from ..topology.witness import Witness, pick_witness
 from .connections import ANYBODY, Demand
 from .drift import Crossing, Drift, admitting_rules
+from .path import Path, path_of
 from .undecided import Undecided, sender_not_simulated
 
 
@@ -40,8 +45,13 @@ class Example(Struct, frozen=True, kw_only=True):
 
     Attributes:
         witness: That connection, with its receiver.
+        connection: The same with its sender.
         text: What becomes of it and why, as a clause.
-        decided_by: The UUID of the rule, route or other object that decides.
+        fixes: What would change that, as advice.
+        closing: How to see it, and how to accept it.
+        decider: The rule, route or other object that decides.
+        reason: What two examples share if, and only if, one rule or setting decides both.
+        admitting_rules: The rules of security groups that let it through, if they decide.
         related_ids: The UUIDs of the objects whose fault would explain it.
         drifted_ids: The UUIDs of the objects that Neutron has otherwise than MidoNet, in a way that decides.
         is_fault: Whether MidoNet deviates from its own copy of Neutron's configuration here.
@@ -51,9 +61,14 @@ class Example(Struct, frozen=True, kw_only=True):
     """
 
     witness: Witness
+    connection: Demand
     text: str
-    fix: str
-    decided_by: str
+    fixes: list[str]
+    closing: str
+    decider: NamedObject
+    reason: str
+    path: Path
+    admitting_rules: Sequence[GroupRule] = ()
     related_ids: list[str]
     drifted_ids: list[str]
     is_fault: bool
@@ -63,13 +78,21 @@ class Example(Struct, frozen=True, kw_only=True):
 
 
 class _Opening(Struct, frozen=True):
-    """Why a request gets through, like an Example. `nodes` has the UUIDs of the objects whose last change may have opened the way."""
+    """Why a request gets through, like an Example.
 
+    Attributes:
+        nodes: The UUIDs of the objects whose last change may have opened the way.
+        places: The UUIDs of the port and the device at which it is decided.
+    """
+
+    decider: NamedObject
     text: str
-    fix: str
+    fixes: list[str]
     related_ids: list[str]
     nodes: Sequence[str]
     is_fault: bool = False
+    places: Sequence[str | None] = ()
+    admitting_rules: Sequence[GroupRule] = ()
 
 
 class Examples:
@@ -78,13 +101,13 @@ class Examples:
     def __init__(self, cloud: SymbolicCloud) -> None:
         self._cloud = cloud
         self._topology = cloud.topology
-        self._explainer = DropExplainer(cloud.topology)
+        self.explainer = DropExplainer(cloud.topology)
         self._drift = Drift(cloud.topology)
 
     def of_blocked(self, breach: Demand) -> Example:
         """Explain one of the connections that fail although they must work. Raises Undecided if the simulator does not confirm it."""
-        question, witness = self._pick(breach)
-        answer = traceroute.ask(self._topology, question, _assumptions(witness), self._explainer)
+        question, witness = self.pick(breach)
+        answer = traceroute.ask(self._topology, question, assumptions_for(witness), self.explainer)
         trip = traceroute.worst(answer.round_trips)
         explanation = trip.explanation  # without its last change
         if explanation is None or answer.verdict is Reachability.UNKNOWN:
@@ -97,9 +120,13 @@ class Examples:
         is_at_edge = not self._edge_ids.isdisjoint(related)
         return Example(
             witness=witness,
+            connection=Demand(breach.sender, breach.connections & witness.connection),
             text=answer.summary.removesuffix(f"; {changed}"),
-            fix=_with_trace(_fix_for_all(explanation, question), question, witness),
-            decided_by=explanation.subject.id,
+            fixes=[explanation.fix],
+            closing=_closing(question, witness),
+            decider=explanation.subject,
+            reason=self._reason_for_drop(question, trip, explanation),
+            path=path_of(self._topology, question, _steps_to_receiver(trip), self._places_of_drop(trip, explanation)),
             related_ids=[*related, *lost_links],
             drifted_ids=drifted,
             is_fault=is_fault,
@@ -111,8 +138,8 @@ class Examples:
     def of_open(self, breach: Demand) -> Example:
         """Explain one of the connections that get through although they must not. Raises Undecided like of_blocked()."""
         topology = self._topology
-        question, witness = self._pick(breach)
-        trips = traceroute.round_trips(topology, question, self._cloud.null_explainer, _assumptions(witness))
+        question, witness = self.pick(breach)
+        trips = traceroute.round_trips(topology, question, self._cloud.null_explainer, assumptions_for(witness))
         arriving = [trip for trip in trips if trip.request and (trip.arrival or trip.verdict is Reachability.REACHES)]
         if not arriving:
             raise _unconfirmed(question, traceroute.worst(trips))
@@ -135,7 +162,7 @@ class Examples:
         is_private = any(
             end.kind == "outside" and is_within(str(end.address), PRIVATE_NETWORKS) for end in (question.source, question.destination)
         )
-        fix = _with_trace(opening.fix, question, witness) + (
+        closing = _closing(question, witness) + (
             " If private addresses cannot occur beyond your uplinks, leave them out with an exception such as 10.0.0.0/8@external."
             if is_private
             else ""
@@ -143,15 +170,45 @@ class Examples:
         drifted = list(self._drift_behind_arrival(question, steps))
         return Example(
             witness=witness,
+            connection=Demand(breach.sender, breach.connections & witness.connection),
             text=text,
-            fix=fix,
-            decided_by=next(iter(opening.related_ids), ""),
+            fixes=opening.fixes,
+            closing=closing,
+            decider=opening.decider,
+            reason=" ".join(["open", opening.decider.id, *opening.nodes]),
+            path=path_of(topology, question, steps, opening.places),
+            admitting_rules=opening.admitting_rules,
             related_ids=opening.related_ids,
             drifted_ids=drifted,
             is_fault=opening.is_fault,
             may_be_symptom=opening.is_fault or bool(drifted),
             changed=changed,
         )
+
+    def _reason_for_drop(self, question: Question, trip: RoundTrip, explanation: DropExplanation) -> str:
+        """Identify the rule or setting that stops a round trip. One object can stop two for different reasons."""
+        subject = explanation.subject
+        nodes = sorted(filter(None, explanation.nodes))
+        if missing := explanation.missing_rule:
+            deleted_rules = [node for node in nodes if node not in self._topology.chains]
+            return " ".join(deleted_rules or [subject.id, missing.direction, names.service(missing.packet)])
+        for problem in self.explainer.problems:
+            if as_explanation(problem) == explanation:
+                return " ".join([subject.id, problem.kind.name, *nodes, *map(str, problem.prefixes)])
+        drops = {end.reason.name for outcome in trip.outcomes[-1:] for end in outcome.terminations if end.reason}
+        destination = question.destination
+        # Without an object that has changed, the subject lacks something, such as a route, and may lack another for another destination.
+        lacking_for = [] if nodes else [device_of(self._topology, destination) or destination.kind]
+        return " ".join([subject.id, *nodes, *sorted(drops), *lacking_for])
+
+    def _places_of_drop(self, trip: RoundTrip, explanation: DropExplanation) -> Iterator[str | None]:
+        """Yield the UUIDs of the ports and devices at which a round trip may be said to be stopped, the most telling first."""
+        uuid = explanation.subject.id
+        yield uuid
+        if route := self._topology.routes_by_id.get(uuid):
+            yield route.router_id
+        for end in (end for outcome in trip.outcomes[-1:] for end in outcome.terminations):
+            yield from (end.port, end.device)
 
     def _obstacles(self, trip: RoundTrip, explanation: DropExplanation) -> list[str]:
         """Return the UUIDs of the objects that stop a round trip."""
@@ -169,7 +226,7 @@ class Examples:
     def _lost_links(self, question: Question) -> list[str]:
         """Return the UUIDs under which the audit reports that the network of either end has lost the link to its router."""
         networks = {self._topology.port(port).device_id for port in _vm_ports(question)}
-        return [problem.subject.id for problem in self._explainer.problems if problem.far_side in networks]
+        return [problem.subject.id for problem in self.explainer.problems if problem.far_side in networks]
 
     def _drift_behind_drop(self, question: Question, trip: RoundTrip, explanation: DropExplanation, obstacles: list[str]) -> Iterator[str]:
         """Yield the objects that Neutron has otherwise than MidoNet, so that it would not stop a round trip."""
@@ -208,7 +265,7 @@ class Examples:
 
     @cached_property
     def _ids_with_problems(self) -> set[str]:
-        return {problem.subject.id for problem in self._explainer.problems if problem.kind in (Kind.DISABLED, Kind.DEAD_END)}
+        return {problem.subject.id for problem in self.explainer.problems if problem.kind in (Kind.DISABLED, Kind.DEAD_END)}
 
     @cached_property
     def _edge_ids(self) -> set[str]:
@@ -216,7 +273,7 @@ class Examples:
         uplinks = (port for port in self._topology.router_ports if port.role == "uplink")
         return {uuid for port in uplinks for uuid in (port.id, port.device_id)}
 
-    def _pick(self, breach: Demand) -> tuple[Question, Witness]:
+    def pick(self, breach: Demand) -> tuple[Question, Witness]:
         """Pick a typical connection from a set, as a question for the simulator."""
         witness = pick_witness(self._cloud.space, breach.connections)
         example = witness.example
@@ -243,7 +300,8 @@ class Examples:
             if role and not topology.rules_of(chain).known:
                 fix = advice(t"Send its rules again by updating it: see `neutron firewall-show {firewall}`.")
                 text = sentence(t"{names.chain(topology, chain)} has no rules, so it drops nothing")
-                return _Opening(text, fix, [chain, firewall], [chain], is_fault=True)
+                decider = replace(names.chain(topology, chain), id=chain)
+                return _Opening(decider, text, [fix], [chain, firewall], [chain], is_fault=True, places=self._places_of(chain, steps))
         return None
 
     def _deciding_rule(self, steps: Sequence[Step], question: Question) -> _Opening | None:
@@ -259,13 +317,18 @@ class Examples:
         others = self._listed(chain for chain in self._own_chains(steps) if chain != rule.chain_id and chain not in deciding)
         reason = describe_accepting_rule(topology, rule)
         text = sentence(t"{reason}, and no rule of {others} drops it", t"{reason}")
-        return self._grade_rule(rule, _crossing(question, steps[0], step.port or "", step.packet), text)
+        opening = self._grade_rule(rule, _crossing(question, steps[0], step.port or "", step.packet), text)
+        return replace(opening, places=[step.port, step.device])
 
     def _grade_rule(self, rule: Rule, crossing: Crossing, text: str) -> _Opening:
         """Decide whether a rule accepts a packet as Neutron intends, by a deleted port's address, or against the port's groups."""
         topology = self._topology
-        if admitting_rules(topology, crossing):  # whatever else is wrong with the port or its groups, they are meant to admit this
-            return _Opening(text, self._removal_of(rule), [rule.id], [rule.id])
+        decider = NamedObject("rule", rule.id, f"{rule.id} of {names.chain(topology, rule.chain_id)}")
+        if admitting := admitting_rules(
+            topology, crossing
+        ):  # whatever else is wrong with the port or its groups, they are meant to admit this
+            fixes = [self._removal_of(rule), *(_removal_in_neutron(other.id) for other in admitting)]
+            return _Opening(decider, text, fixes, [rule.id], [rule.id], admitting_rules=admitting)
         role, owner = topology.chain_owner(rule.chain_id)
         group, address = rule.condition.source_group, crossing.packet.source
         if crossing.direction == "egress":
@@ -273,8 +336,8 @@ class Examples:
         related = list(filter(None, (rule.id, owner, group, crossing.port)))
         if group and address in topology.leftover_addresses.get(group, ()):
             text = sentence(t"{text}, and a deleted port has left {address} in MidoNet's address list of {names.group(topology, group)}")
-            return _Opening(text, DeletedPorts(topology).clean_up_advice(address), related, [group], is_fault=True)
-        return _Opening(text, self._removal_of(rule), related, [rule.id], is_fault=role.startswith("OS_SG_"))
+            return _Opening(decider, text, [DeletedPorts(topology).clean_up_advice(address)], related, [group], is_fault=True)
+        return _Opening(decider, text, [self._removal_of(rule)], related, [rule.id], is_fault=role.startswith("OS_SG_"))
 
     def _missing_filter(self, steps: Sequence[Step], destination: Endpoint) -> _Opening:
         """Explain a request that no rule had to accept: a port has no port security, or else a route leads there and nothing drops it."""
@@ -284,7 +347,7 @@ class Examples:
         if port and neutron_port and neutron_port.port_security is False:
             fix = advice(t"To filter it, run `openstack port set --enable-port-security --security-group GROUP {port.id}`.")
             message = sentence(t"{names.port(topology, port.id)} has no port security, so no security group filters it")
-            return _Opening(message, fix, [port.id], port.filters)
+            return _Opening(names.port(topology, port.id), message, [fix], [port.id], port.filters, places=[port.id])
         chains = self._own_chains(steps)
         text = sentence(t"no rule of {self._listed(chains)} drops it", t"nothing on the way filters it")
         routes = [step.route for step in steps if step.route]
@@ -293,7 +356,16 @@ class Examples:
             text = sentence(t"{router} takes the route to {names.route(routes[-1])}, and {text}")
         related = [*reversed(chains), *([port.id] if port else []), *(route.router_id for route in routes), steps[0].device]
         has_groups = bool(port and security_groups.groups_of(topology, port.id))
-        return _Opening(text, "If it is not wanted, add a rule that drops it.", related, [], is_fault=has_groups)
+        if chains:
+            decider, places = replace(names.chain(topology, chains[-1]), id=chains[-1]), self._places_of(chains[-1], steps)
+        else:
+            decider, places = names.port(topology, port.id) if port else names.device(topology, related[0]), [related[0]]
+        fix = "If it is not wanted, add a rule that drops it."
+        return _Opening(decider, text, [fix], related, [], is_fault=has_groups, places=places)
+
+    def _places_of(self, chain: str, steps: Sequence[Step]) -> list[str | None]:
+        """Return the UUIDs of the port and the device at which a path meets a chain."""
+        return next(([step.port, step.device] for step in steps if chain in self._own_chains([step])), [])
 
     def _listed(self, chains: Iterable[str]) -> str:
         return names.listing(dict.fromkeys(str(names.chain(self._topology, chain)) for chain in chains))
@@ -302,7 +374,7 @@ class Examples:
         """Write the fix that removes an accepting rule, in Neutron if it comes from there."""
         topology = self._topology
         if rule.id in topology.neutron.security_group_rules:
-            return advice(t"If it is not wanted, delete it: `openstack security group rule delete {rule.id}`.")
+            return _removal_in_neutron(rule.id)
         role, owner = topology.chain_owner(rule.chain_id)
         if role.startswith("OS_FW_"):
             return advice(t"If it is not wanted, remove it from the firewall's policy: see `neutron firewall-show {owner}`.")
@@ -329,6 +401,10 @@ class Examples:
         return [*floating, *changes.nodes_dating_missing_rule(topology, chains, steps[0].packet)]
 
 
+def _removal_in_neutron(rule: str) -> str:
+    return advice(t"If it is not wanted, delete it: `openstack security group rule delete {rule}`.")
+
+
 def _vm_ports(question: Question) -> list[str]:
     return list(filter(None, (question.source.port, question.destination.port)))
 
@@ -339,7 +415,7 @@ def _crossing(question: Question, first_step: Step, port: str, packet: Packet) -
     return Crossing(port, "egress" if port == first_step.port else "ingress", packet, far_port)
 
 
-def _assumptions(witness: Witness) -> Assumptions:
+def assumptions_for(witness: Witness) -> Assumptions:
     """Return the settings under which the simulator agrees with the sets."""
     return Assumptions(agent_metadata=False, snat_port=witness.example.snat_port)
 
@@ -360,26 +436,15 @@ def _steps_of(trip: RoundTrip) -> list[Step]:
 
 def _steps_to_receiver(trip: RoundTrip) -> list[Step]:
     """Return the steps of a request. After a flood, only those of the copy that arrives."""
-    steps = trip.outcomes[0].steps
+    steps = trip.request.steps if trip.request else []
     flood = next((index for index, step in enumerate(steps) if step.kind is StepKind.FLOOD), len(steps))
     receiver = trip.arrival.port if trip.arrival else None
     return [*steps[:flood], *(step for step in steps[flood:] if step.port == receiver)]
 
 
-def _fix_for_all(explanation: DropExplanation, question: Question) -> str:
-    """Return the fix for a lost example, with a caution if it proposes a rule for the one address that stands for external hosts."""
-    is_external = "outside" in (question.source.kind, question.destination.kind)
-    proposes_rule = explanation.subject.kind == "security group" and not explanation.is_fault
-    return (
-        f"{explanation.fix} That address is only an example, so give --remote-ip the whole prefix that you mean."
-        if is_external and proposes_rule
-        else explanation.fix
-    )
-
-
-def _with_trace(fix: str, question: Question, witness: Witness) -> str:
+def _closing(question: Question, witness: Witness) -> str:
     trace = Command(trace_command(question, witness.example.snat_port))
-    return advice(t"{fix:remedy} To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.").lstrip()
+    return advice(t"To see the connection, run `{trace}`. If the cloud is as it should be, change the expectation.")
 
 
 def _unconfirmed(question: Question, trip: RoundTrip) -> Undecided:

@@ -22,26 +22,30 @@ from ..yaml_file import LocatedMapping, convert_at_line, read_yaml
 MAX_EXPECTATIONS = 2000
 ALL = "all"
 INTERNET = "internet"
-Group = Literal["project", "network"]
-TermKind = Literal["all", "internet", "prefix", "project", "network", "pattern", "name"]
+Group = Literal["project", "network", "group"]
+TermKind = Literal["all", "internet", "prefix", "project", "network", "group", "pattern", "name"]
 
 _END_KEYS = ("from", "to", "except_from", "except_to")
 _MAPPING_AS_END = re.compile(rf": ({'|'.join(_END_KEYS)})(\[\d+])?: is a mapping")
 _PORT_RANGE = re.compile(r"(?P<first>\w+/\d+)-(?P<last>\d+)", re.ASCII)
 _PREFIX = re.compile(rf"(?P<prefix>[\d.]+/\d+)(@{EXTERNAL})?", re.ASCII)
-_GROUP = re.compile(r"(?P<kind>[a-z]+):\s*(?P<name>.*)", re.DOTALL)
+_GROUP = re.compile(r"(?P<kind>[a-z_-]+):\s*(?P<name>.*)", re.DOTALL)
 _PORTS = range(1, 65536)
 
 _Ends = Text | OneOrMore[Text]
 _Services = Text | int | OneOrMore[Text | int]
-_ENDS = "a VM or address, a pattern such as web*, project:NAME, network:NAME, all (VMs), internet or an external prefix"
+_OTHER_WORDS_FOR_GROUP = ("sg", "secgroup", "security_group", "security-group")
+_ENDS = (
+    "a VM or address, a pattern such as web*, project:NAME, network:NAME, group:NAME (a security group), all (VMs), "
+    "internet or an external prefix"
+)
 
 
 class Term(Struct, frozen=True):
     """One word under `from`, `to` or their exceptions.
 
     Attributes:
-        value: In lower case, and without "project:", "network:" or a prefix's "@external".
+        value: In lower case, and without "project:", "network:", "group:" or a prefix's "@external".
     """
 
     written: str
@@ -126,7 +130,7 @@ def read_expectations(path: Path) -> list[dict[str, Any]]:
         try:
             name = convert_at_line(entry, Expectation, path, line).name
         except FileError as error:
-            advice = "; write project:NAME and network:NAME without a space" if _MAPPING_AS_END.search(str(error)) else ""
+            advice = "; write project:NAME, network:NAME and group:NAME without a space" if _MAPPING_AS_END.search(str(error)) else ""
             raise FileError(f"{error}{advice}") from None
         if name in line_by_name:
             raise FileError(f'{path}:{line}: the expectation on line {line_by_name[name]} is called "{name}" too')
@@ -155,6 +159,9 @@ def names_for_nova(expectations: Iterable[Expectation]) -> list[str]:
     for term in (term for expectation in expectations for term in expectation.all_terms):
         by_kind = {"name": extract_vm_name(term.value), "pattern": term.value, "project": f"{term.value}/*"}
         names.add(by_kind.get(term.kind, ""))
+        project, slash, _name = term.value.partition("/")
+        if slash and term.kind in ("network", "group"):
+            names.add(f"{project}/*")
     return sorted(names - {""})
 
 
@@ -182,7 +189,7 @@ def _parse_term(written: str) -> Term:
 
 
 def _parse_group(written: str) -> Term | None:
-    """Parse project:NAME or network:NAME, or return None for any other word. Raises ValueError for a near miss."""
+    """Parse project:NAME, network:NAME or group:NAME, or return None for any other word. Raises ValueError for a near miss."""
     match = _GROUP.fullmatch(written.lower())
     if match is None:
         return None
@@ -191,7 +198,8 @@ def _parse_group(written: str) -> Term | None:
             if not match["name"]:
                 raise ValueError(f'"{written}" lacks a name')
             return Term(written, kind, match["name"])
-    if hint := did_you_mean(match["kind"], get_args(Group), lists_known=False):
+    meant = "group" if match["kind"] in _OTHER_WORDS_FOR_GROUP else match["kind"]
+    if hint := did_you_mean(meant, get_args(Group), lists_known=False):
         raise ValueError(f'unknown word "{match["kind"]}"{hint}')
     return None
 

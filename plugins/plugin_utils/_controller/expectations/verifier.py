@@ -29,13 +29,17 @@ from ..topology.symbolic.outages import as_if_running, as_if_up
 from ..topology.symbolic.symbolic_cloud import SymbolicCloud
 from ..topology.traceroute import Question
 from ..topology.traceroute.given_addresses import has_given_address, with_given_addresses
-from .connections import ANYBODY, ConnectionSets, Demand, Sender
+from .connections import ANYBODY, ConnectionSets, Demand, Sender, name_of
 from .ends import End, Ends
 from .examples import Example, Examples
 from .file import Expectation, terms
+from .new_rules import RuleWriter
+from .pairs import BrokenPairs
+from .repairs import RepairFinder, Repairs
 from .undecided import Undecided, no_connection, not_simulated, sender_not_simulated
 
 _MAX_EXAMPLES = 50  # of one expectation, in the search for a reason that no fault explains
+_MAX_REPAIRS = 6  # sentences in the fix of one expectation
 
 
 class _Case(Struct):
@@ -45,6 +49,7 @@ class _Case(Struct):
         senders: The senders that have connections to verify.
         breaches: The connections that break the expectation, for each sender that has any.
         gaps: The reasons why some of its connections were not verified.
+        example: The connection that shows it to be broken, if it is.
     """
 
     expectation: Expectation
@@ -53,6 +58,8 @@ class _Case(Struct):
     senders: set[Sender] = field(default_factory=set)
     breaches: list[Demand] = field(default_factory=list)
     gaps: list[Undecided] = field(default_factory=list)
+    example: Example | None = None
+    repairs: Repairs = field(default_factory=Repairs)
 
     @property
     def vm_ports(self) -> list[ResolvedEndpoint]:
@@ -192,7 +199,11 @@ class _Verifier:
             outcome = SenderOutcome(engine, sender, by_sender[sender], virtual_addresses)
             for case, connections in demands:
                 _judge(case, Demand(sender, connections), outcome)
-        return list(map(self._result, cases))
+        for case in cases:
+            if case.breaches:
+                self._explain(case)
+        writer = RuleWriter(self._cloud.topology, (need for case in cases for need in case.repairs.needs))
+        return [self._result(case, writer) for case in cases]
 
     def _add_demands(self, case: _Case) -> None:
         """File a case's connections under their senders."""
@@ -210,11 +221,22 @@ class _Verifier:
         if not case.senders:
             case.gaps.append(no_connection())
 
-    def _result(self, case: _Case) -> ExpectationResult:
+    def _explain(self, case: _Case) -> None:
+        """Choose the example of a broken case, and find its repairs."""
+        case.breaches.sort(key=_order)
+        try:
+            case.example = self._choose_example(case.expectation, case.breaches)
+        except Undecided as gap:
+            case.gaps.insert(0, gap)
+            return
+        finder = RepairFinder(self._cloud, self._examples, case.sources, case.destinations, self._sets.services_of(case.expectation))
+        case.repairs = finder.find(case.example, case.breaches, case.expectation.must_reach)
+
+    def _result(self, case: _Case, writer: RuleWriter) -> ExpectationResult:
         """Conclude a case. One broken connection decides it, whatever else could not be verified."""
-        expectation = case.expectation
+        expectation, example = case.expectation, case.example
         scope = "IPv4 only" if case.sources.has_ipv6 or case.destinations.has_ipv6 else ""
-        if not case.breaches:
+        if example is None:
             if case.gaps:
                 return _undecided(expectation, case.gaps[0])
             sources, destinations = _count(case.sources), _count(case.destinations)
@@ -223,11 +245,9 @@ class _Verifier:
             else:
                 text = f"in the simulation, no connection from {sources} to {destinations} gets through"
             return _result_of(expectation, state="holds", text=text, scope=scope)
-        breaches = sorted(case.breaches, key=lambda breach: (isinstance(breach.sender, RunningVm), _name_of(breach.sender)))
-        try:
-            example = self._choose_example(expectation, breaches)
-        except Undecided as gap:
-            return _undecided(expectation, gap)
+        pairs = BrokenPairs(self._cloud, case.breaches)
+        vm_names = pairs.vm_names()
+        repairs = _advice_on(case, writer)
         return _result_of(
             expectation,
             state="broken",
@@ -236,9 +256,17 @@ class _Verifier:
             changed=example.changed,
             objects=example.drifted_ids,
             has_drifted=bool(example.drifted_ids),
-            extent=self._extent(breaches),
-            fix=example.fix,
-            decided_by=example.decided_by,
+            extent=pairs.text(),
+            vm_names=vm_names,
+            vm_count=len(vm_names),
+            repairs=repairs,
+            fix=" ".join([*repairs, example.closing]),
+            decided_by=example.decider.id,
+            decider=str(example.decider),
+            decision=example.reason,
+            places=[place.name for place in example.path.places],
+            place_kinds=[place.kind for place in example.path.places],
+            decided_at=example.path.decided_at,
             is_decided_at_edge=example.is_at_edge,
             is_fault=example.is_fault,
             key=example.related_ids,
@@ -266,17 +294,15 @@ class _Verifier:
             if remaining := breach.connections - (space.receiver.equal_to(example.witness.receiver) & service):
                 pending.append(Demand(breach.sender, remaining))
 
-    def _extent(self, breaches: Sequence[Demand]) -> str:
-        """Name the sources and the VMs among the destinations that break an expectation; empty if the example has them all."""
-        topology, receiver = self._cloud.topology, self._cloud.space.receiver
-        broken = self._cloud.space.union(breach.connections for breach in breaches)
-        sources = list(dict.fromkeys(_name_of(breach.sender) for breach in breaches))
-        ports = [name for name in list(receiver.names) if name in topology.ports and broken & receiver.equal_to(name)]
-        destinations = sorted(names.port(topology, port).name for port in ports)
-        if len(sources) == 1 and len(destinations) <= 1:
-            return ""
-        senders = names.listing(sources)
-        return sentence(t"it is broken from {senders} to {names.listing(destinations)}", t"it is broken from {senders}")
+
+def _advice_on(case: _Case, writer: RuleWriter) -> list[str]:
+    """Return the sentences that say how to meet a broken expectation, and whether that may take more."""
+    repairs = case.repairs
+    new_rules = writer.advice_for(case.expectation.name, repairs.needs, case.sources, case.destinations)
+    sentences = list(filter(None, dict.fromkeys([*repairs.others, *new_rules])))
+    if sentences and (not repairs.is_complete or "" in repairs.others or len(sentences) > _MAX_REPAIRS):
+        return [*sentences[:_MAX_REPAIRS], "Some of the failed connections may need more, which the next run shows."]
+    return sentences
 
 
 def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
@@ -286,11 +312,11 @@ def _judge(case: _Case, demand: Demand, outcome: SenderOutcome) -> None:
     if broken:
         case.breaches.append(Demand(demand.sender, broken))
     elif not case.gaps and (unknown := demand.connections & outcome.unknown):
-        case.gaps.append(sender_not_simulated(_name_of(demand.sender), outcome.reason_for(unknown)))
+        case.gaps.append(sender_not_simulated(name_of(demand.sender), outcome.reason_for(unknown)))
 
 
-def _name_of(sender: Sender) -> str:
-    return sender.name if isinstance(sender, RunningVm) else "external hosts"
+def _order(breach: Demand) -> tuple[bool, str]:
+    return isinstance(breach.sender, RunningVm), name_of(breach.sender)
 
 
 def _count(end: End) -> str:

@@ -156,8 +156,9 @@ class _Drafter:
                     if any("@" in prefix for prefix in prefixes)
                     else []
                 )
-                entry = _entry(f"only some of the internet reaches more of {self._title(words)}", [INTERNET], words, "blocked")
-                yield entry | {"service": self._service_words(exposure.restricted), "except_from": prefixes}
+                restricted = self._service_words(exposure.restricted)
+                entry = _entry(f"{names.listing(restricted, most=2)} to {self._title(words)} is restricted", [INTERNET], words, "blocked")
+                yield entry | {"service": restricted, "except_from": prefixes}
 
     def _exposures(self) -> dict[int, _Exposure]:
         """Return what the internet reaches at each VM that it reaches at all."""
@@ -194,7 +195,8 @@ class _Drafter:
                 sources[destination, services].add(source)
         for (from_, services), to in sorted(_grouped(sources).items(), key=lambda group: None not in group[0][0]):
             words = self._words(from_), self._words(to)
-            name = f"{self._title(words[0])} to {self._title(words[1])}"
+            senders, receivers = map(self._title, words)
+            name = f"{senders} reach each other" if from_ == to else f"{senders} to {receivers}"
             yield _entry(name, *words, "reaches") | {"service": self._service_words(services)}
 
     def _services_by_destination(self, demand: Demand, outcome: SenderOutcome) -> Iterator[tuple[_Party, Connections]]:

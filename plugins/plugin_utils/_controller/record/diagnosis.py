@@ -226,8 +226,8 @@ class CauseEntry(TypedDict):
     description: Annotated[str, "Title and details as one sentence, with whole IDs."]
     certainty: Annotated[
         Literal["direct evidence", "inferred", "possible"],
-        "direct evidence: observed directly; inferred: deduced from other findings; possible: seen, but it may itself follow "
-        "from what could not be checked (may_follow_from).",
+        "direct evidence: observed directly, or simulated from the configuration; inferred: deduced from other findings; "
+        "possible: seen, but it may itself follow from what could not be checked (may_follow_from).",
     ]
     may_follow_from: Annotated[list[PossibleCause], "Inconclusive checks that might explain this cause."]
     layer: Annotated[Layer, "The lowest layer of its findings."]

@@ -118,7 +118,7 @@ class Run(Criteria):
     started: str | None = None  # its date decides which waivers have expired
     finished: str | None = ""  # None until the run ends; empty if the manifest lacks the key
     given: dict[str, Any] = {}  # Ansible's connection options and our -e options, to be repeated in suggested commands
-    judged_by: dict[str, Any] = {}  # the Criteria of the last analysis, and the "record_dir" in which it found the record
+    judged_by: dict[str, Any] = {}  # the Criteria of the last analysis, their options as "given", and the "record_dir" of the record
     replayed: bool = False  # the hosts' output came from another record (midonet_replay)
     last_healthy: str = ""  # the path of the last healthy run's record
     secrets: str | None = None  # "numbered" once numbers have replaced the keyed hashes of secrets

@@ -19,7 +19,7 @@ from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.entries import subject_of, symptoms_of
 from ..diagnosis.impact import is_on_shared_path
 from ..grouping import group_by
-from ..model import Subject
+from ..model import EXPECTATIONS_CHECK, Subject
 from ..record.diagnosis import Diagnosis, NumberedCause
 from ..texts import count, sentence
 from ..texts.plain import hosts, natural, with_short_ids
@@ -28,7 +28,7 @@ from .pictures import Node, worst_first
 
 State = Literal["fault", "effect", "neutral"]  # neutral makes no claim about health
 Direction = Literal["outward", "inward", "mixed"]
-Icon = Literal["host", "router", "cloud", "project"]
+Icon = Literal["host", "router", "cloud", "project", "network"]
 
 # Kinds of subject. A "peer" is a BGP peer.
 _PATH_KINDS = ("pair", "connection", "neighbour", "peer")
@@ -36,6 +36,15 @@ _KINDS_WITH_INTERNAL_NAMES = ("program", "server")  # such as the ID of a log me
 # The most sites in a diagram, links of a site, parts in a box, and projects.
 _MAX_ITEMS = 3
 _ROLE_NAMES = {"zookeeper": "ZooKeeper", "cassandra": "Cassandra", "api": "API"}
+# The icon and the caption for each kind of place on a simulated path.
+_PLACES: dict[str, tuple[Icon, str]] = {
+    "vm": ("project", "VM"),
+    "outside": ("cloud", "beyond the uplinks"),
+    "address": ("cloud", "address"),
+    "network": ("network", "network"),
+    "router": ("router", "router"),
+    "load balancer": ("router", "load balancer"),
+}
 
 
 class Part(Struct, frozen=True):
@@ -89,6 +98,7 @@ class Diagram(Struct, frozen=True):
         clusters: The servers or gateways that back up the faulty ones, by role.
         projects: The projects with the most affected VMs.
         fabric: The racks and spines, if the fault is among them. They stand in for the sites.
+        path: The places on the way of a connection that breaks an expectation. They do so too.
     """
 
     sites: Sequence[Site]
@@ -96,6 +106,7 @@ class Diagram(Struct, frozen=True):
     clusters: Mapping[str, Sequence[Node]]
     projects: Sequence[Box]
     fabric: FabricDrawing | None = None
+    path: Sequence[Box] = ()
 
 
 class _Failure(Struct, frozen=True):
@@ -145,6 +156,8 @@ class DiagramBuilder:
             values = first["values"]
             fabric = draw_fabric(values["part"], values["place"], values["racks"], values["spines"])
             return Diagram([], [], {}, list(_project_boxes(self._cause)), fabric)
+        if first["check"] == EXPECTATIONS_CHECK:
+            return Diagram([], [], {}, list(_project_boxes(self._cause)), path=list(_path_boxes(first["values"])))
         locations = self._locate()
         located = set().union(*locations)
         # A symptom between two faulty hosts would draw one of them twice.
@@ -321,6 +334,15 @@ def _failures_of(cause: NumberedCause, details: CheckDetails) -> Iterator[_Failu
         state: State = "fault" if position < len(cause["findings"]) and not is_victim else "effect"
         caption = details[check].caption if finding["status"] == "fail" else ""  # it would overstate a warning
         yield _Failure(subject_of(finding), check.partition(".")[0], caption or details.label(check), state)
+
+
+def _path_boxes(values: Mapping[str, Any]) -> Iterator[Box]:
+    """Yield a box for each place on the path of an expectation's example, with the deciding object in one of them."""
+    effect = "stops the connection" if values["expect"] == "reaches" else "lets the connection through"
+    for position, (name, kind) in enumerate(zip(values["places"], values["place_kinds"], strict=True)):
+        icon, caption = _PLACES[kind]
+        parts = [Part(with_short_ids(values["decider"]), effect, "fault")] if position == values["decided_at"] else []
+        yield Box(icon, with_short_ids(name), caption, "fault" if parts else "neutral", parts=parts)
 
 
 def _sender_sites(paths: Sequence[_Failure]) -> list[set[str]]:

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator, Sequence
 
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, context_lines, describe_function, impact_of, is_excluded, unresponsive_hosts
+from ..diagnosis.entries import age_of, certainty_of, context_lines, describe_function, impact_of, is_excluded, unresponsive_hosts
 from ..diagnosis.impact import hosts_at_fault
 from ..diagnosis.verdict import describe_evidence
 from ..record.diagnosis import Diagnosis, NumberedCause
@@ -117,7 +117,7 @@ def _cause_bullets(cause: NumberedCause, quote: Quote | None, details: CheckDeta
             t"**Explains** {cause['explains']['findings']:failure} on {host_list}",
             t"**Explains** {cause['explains']['findings']:failure}",
         )
-    yield f"**Certainty:** {cause['certainty']}"
+    yield f"**Certainty:** {certainty_of(cause)}"
 
 
 def _format_fix(remedy: str) -> str:

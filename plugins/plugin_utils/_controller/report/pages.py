@@ -18,7 +18,7 @@ import jinja2
 from ..diagnosis import verdict
 from ..diagnosis.check_descriptions import label, perhaps_from, why
 from ..diagnosis.check_details import CheckDetails
-from ..diagnosis.entries import age_of, context_lines, impact_of, is_excluded
+from ..diagnosis.entries import age_of, certainty_of, context_lines, impact_of, is_excluded
 from ..diagnosis.impact import hosts_at_fault
 from ..model import STATUSES
 from ..record.names import safe_name
@@ -64,6 +64,7 @@ def _environment(folder: Path, own_checks: str) -> jinja2.Environment:
     environment.filters.update(perhaps_from=partial(perhaps_from, details=details), label=partial(label, details=details))
     environment.filters.update(anchor=anchor, files=host_files_url, with_commands=with_commands, at_fault=hosts_at_fault)
     environment.filters.update(age_of=age_of, context_lines=context_lines, impact_of=impact_of, with_short_ids=with_short_ids)
+    environment.filters.update(certainty_of=certainty_of)
     environment.filters.update(number=lambda value: f"{value:,}", hosts=lambda names, most=12: hosts(names, most))
     environment.tests.update(excluded=is_excluded)
     environment.globals.update(count=count, most=MAX_LIST_LENGTH, statuses=STATUSES)

@@ -3519,7 +3519,7 @@
   expect: {status: info, host: fleet, name: ssh}
 - check: topology.expectations
   expectations: [{name: no ssh, from: 10.9.0.13, to: 10.9.0.12, service: tcp/22, expect: blocked}]
-  expect: {status: fail, host: fleet, says: is broken in the simulation}
+  expect: {status: fail, host: fleet, says: failed (simulated)}
 - check: topology.expectations
   expectations: [{name: typo, from: 10.9.0.13, to: nobody, expect: blocked}]
   expect: {status: unknown, host: fleet, says: was not verified}

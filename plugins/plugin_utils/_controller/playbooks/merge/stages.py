@@ -15,7 +15,7 @@ from ...record.record import Record, RecordError
 from ...run.errors import UserError, one_line
 from ...run.record_dir import UNPACKED
 from ...run.stages.handover import PLAN_ARCHIVE, error_without_directory, fetched_plan
-from ...run.stages.records import criteria_for, describe_record, find_record, new_record_path, now, open_new
+from ...run.stages.records import criteria_for, describe_record, find_record, judged_by, new_record_path, now, open_new
 from ...run.state import RunState
 
 _MAX_NOTES = 5  # lines to print about a merge
@@ -38,7 +38,7 @@ def merge(run: RunState) -> None:
     if len(notes) > _MAX_NOTES:
         run.note(f"… and {len(notes) - _MAX_NOTES} more")
     run.note(describe_record(record), "record")
-    record.update_manifest({"judged_by": criteria_for(run, record)})
+    record.update_manifest({"judged_by": judged_by(run, criteria_for(run, record))})
     open_new(run, record)
 
 

@@ -58,6 +58,8 @@ _SERVERS_FIRST = ("api", "zookeeper", "cassandra", "gateway", "compute")
 _FOR_EVER_S = 1e9
 _LARGE_RECORD_HOSTS = 200  # print a progress message above this size
 
+_FILES_OF_CRITERIA = ("midonet_expectations", "midonet_waivers", "midonet_check_paths")
+
 
 def create(run: RunState) -> None:
     """Create the run's record with the scripts that the hosts will run, and order the hosts for collection.
@@ -205,17 +207,23 @@ def reopen(run: RunState) -> None:
     elif record.run.is_interrupted and record.path in records_in(record.path.parent)[-1:]:
         run.latest_in = record.path.parent  # after Ctrl-C, this analysis is the end of the run
     _keep_reports(run, record)
-    _save_analysis_settings(record, settings)
+    _save_analysis_settings(run, record, settings)
     run.open(Record.open(record.path))  # a fresh Record forgets any errors in the settings that were just replaced
 
 
-def _save_analysis_settings(record: Record, settings: Criteria) -> None:
+def judged_by(run: RunState, settings: Criteria) -> dict[str, Any]:
+    """Return what a manifest stores of an analysis: its settings, and under "given" the options with which a live run has the same."""
+    repeated = {*_FILES_OF_CRITERIA, *default_thresholds()}
+    return structs.asdict(settings) | {"given": {name: value for name, value in run.invocation.given.items() if name in repeated}}
+
+
+def _save_analysis_settings(run: RunState, record: Record, settings: Criteria) -> None:
     """Save the thresholds, waivers and other settings of an analysis under "judged_by" in the record's manifest.
 
     If the record is not in the default directory, its directory is saved too. Suggested commands pass it on as midonet_record_dir, so that
     the run which verifies a fix finds this record.
     """
-    stored_settings = structs.asdict(settings)
+    stored_settings = judged_by(run, settings)
     default_directory = run_options.record_dir(configured="")
     directory = record.path.parent
     if directory.name == UNPACKED:

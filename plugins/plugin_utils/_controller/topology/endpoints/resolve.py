@@ -64,6 +64,10 @@ class EndpointNotFound(Exception):
     """Raised when no endpoint has a name, or several do. The message is one line for the user."""
 
 
+class UnknownName(EndpointNotFound):
+    """Raised when nothing at all is known by a name, so that it may be misspelt."""
+
+
 class AmbiguousName(EndpointNotFound):
     """Raised when several endpoints have the same name."""
 
@@ -401,7 +405,7 @@ def _parse_outside_address(topology: Topology, query: str, knows_vms: bool) -> s
             else ""
         )
         text = f"no virtual port has {query} as its name, address, MAC address, tap or UUID, or as its VM"
-        raise EndpointNotFound(text + _describe_unread_sources(topology) + hint) from None
+        raise UnknownName(text + _describe_unread_sources(topology) + hint) from None
     subnets = [subnet.network for subnet in subnets_of(topology)]
     subnets += [port.network for port in topology.router_ports if port.peer and not is_from_neutron(topology, port.peer.device_id)]
     cloud_subnet = next((subnet for subnet in subnets if is_in_network(subnet, address)), None)

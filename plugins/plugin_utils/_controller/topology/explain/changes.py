@@ -148,6 +148,8 @@ def _describe_write(topology: Topology, object_name: str, change: Change) -> str
     text = f"{object_name} last changed {when}"
     if change.created:
         text = f"{object_name} was created {when}"
+    elif change.written in ("reference", "either") and (group := _group_of_chain(topology, change)):
+        text = f"{group} was changed {duration(change.age_s)} before this run"  # in its rules or in its members
     elif change.written in ("reference", "either"):
         text = f"{object_name}, or a reference to it, last changed {when}"
     if change.writer not in events.WRITERS:
@@ -156,6 +158,12 @@ def _describe_write(topology: Topology, object_name: str, change: Change) -> str
         return f"{text}, through MidoNet's API, perhaps by a connectivity test"
     bypasses_neutron = change.writer == "api" and topology.neutron.ports
     return f"{text}, {events.WRITERS[change.writer]}{' and not by Neutron' if bypasses_neutron else ''}"
+
+
+def _group_of_chain(topology: Topology, change: Change) -> NamedObject | None:
+    """Return the security group whose chain a change has written, if it is such a change."""
+    role, owner = topology.chain_owner(change.id) if change.kind == "Chain" else ("", "")
+    return names.group(topology, owner) if role.startswith("OS_SG_") else None
 
 
 def _may_be_connectivity_test(topology: Topology, change: Change) -> bool:

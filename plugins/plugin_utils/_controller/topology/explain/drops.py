@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from msgspec import Struct
 
 from ...network.ip import is_in_network, parse_network
-from ...network.packet import ARP
+from ...network.packet import ARP, Packet
 from ...texts.shell import Command, advice
 from ..model import NeutronPort, Port, Rule, Subnet, Topology, Vip
 from ..relations import external_network, has_static_uplinks, is_from_neutron, sharing_ports
@@ -22,6 +22,20 @@ from .names import NamedObject
 from .remedies import delete_route, delete_rule, midonet_cli, route_addition
 
 
+class MissingRule(Struct, frozen=True):
+    """A packet that no security group of a VM's port admits.
+
+    Attributes:
+        direction: "ingress" or "egress", from the VM's point of view.
+        default_deny: The rule that drops it for that reason.
+    """
+
+    port: str
+    direction: str
+    packet: Packet
+    default_deny: Rule
+
+
 class DropExplanation(Struct, frozen=True):
     """The reason why a packet is dropped, with the responsible object and a fix.
 
@@ -30,6 +44,7 @@ class DropExplanation(Struct, frozen=True):
         fix: Advice in whole sentences, with commands in backticks. Empty if there is nothing to change.
         is_fault: True if MidoNet deviates from Neutron's configuration, and False if somebody configured the drop.
         nodes: The UUIDs of the objects whose last change may have caused the drop.
+        missing_rule: Set if the reason is only that the port's security groups have no rule for the packet.
     """
 
     subject: NamedObject
@@ -37,6 +52,7 @@ class DropExplanation(Struct, frozen=True):
     fix: str = ""
     is_fault: bool = False
     nodes: Sequence[str | None] = ()
+    missing_rule: MissingRule | None = None
 
 
 # Texts for the drop reasons that need no further analysis. {device} is the device's name, and {detail} is Termination.detail.
@@ -456,10 +472,10 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, r
     traffic = f"{names.service(packet)} in from {packet.source}"
     if direction == "egress":
         traffic = f"{names.service(packet)} out to {packet.destination}"
+    missing = MissingRule(port_id, direction, packet, rule)
     if not groups:
-        return DropExplanation(
-            port, f"no security group of {port} lets {traffic}", advice(t"Run `openstack port set --security-group GROUP {port_id}`.")
-        )
+        fix = advice(t"Run `openstack port set --security-group GROUP {port_id}`.")
+        return DropExplanation(port, f"no security group of {port} lets {traffic}", fix, missing_rule=missing)
     # The default group is shared by most of a tenant's VMs, so another is the better place for a new rule.
     group = min(groups, key=lambda group: group.name == "default")
     command = security_groups.create_command(security_groups.rule_for(group.id, direction, packet))
@@ -467,7 +483,7 @@ def _explain_security_group_drop(topology: Topology, termination: Termination, r
     text = f"no rule in the security groups of {port} ({listed}) lets {traffic}"
     chains = [topology.chain_for(f"OS_SG_{direction.upper()}", group.id) for group in groups]
     nodes = [*nodes_dating_missing_rule(topology, chains, packet), *nodes_dating_lost_group(topology, rule.chain_id, direction, packet)]
-    return DropExplanation(group, text, advice(t"To allow it, run `{command}`."), nodes=nodes)
+    return DropExplanation(group, text, advice(t"To allow it, run `{command}`."), nodes=nodes, missing_rule=missing)
 
 
 def _explain_firewall_drop(topology: Topology, termination: Termination, rule: Rule) -> DropExplanation:

@@ -43,6 +43,7 @@ _LABEL_FIELDS = ("name", "floating_ip_address", "subnet", "dst_subnet", "cidr", 
 _BACK_REFERENCE = re.compile(r"\w+_ids|subnets|ruleList")
 _UUID_OR_NUMBER = re.compile(rf"{UUID.pattern}|\b\d[\d.]*\d\b")
 _HIDDEN_FIELDS = ("at", "id", "tenant_id", "tunnel_key", "version", "security_group_id")
+_GROUP_RULES = "security_group_rules"
 _MAX_VALUE_LENGTH = 240
 _BURST_WINDOW_MS = 30_000  # agents that are cut off at once expire within their session timeout
 
@@ -363,7 +364,9 @@ class TransactionDescriber(Struct, frozen=True):
         """Format a JSON value from NSDB as text, with words for the names of fields, and objects' names for known UUIDs."""
         if isinstance(value, dict):
             texts = {name: self._format_value(value[name], name) for name in value if name not in _HIDDEN_FIELDS}
-            return ", ".join(f"{field_label(name)} {text}" for name, text in texts.items() if text)
+            return ", ".join(text if name == _GROUP_RULES else f"{field_label(name)} {text}" for name, text in texts.items() if text)
+        if field == _GROUP_RULES:
+            return names.listing(map(self._format_group_rule, get_objects({field: value}, field)))
         if isinstance(value, list):
             return names.listing(
                 f"with {self._format_value(element)}" if isinstance(element, dict) else self._format_value(element) for element in value
@@ -374,6 +377,18 @@ class TransactionDescriber(Struct, frozen=True):
         if known:
             return names.chain(self.topology, known.id).name if known.kind == "chain" else known.name
         return "" if value is None else str(value)
+
+    def _format_group_rule(self, rule: Node) -> str:
+        """Describe a rule in MidoNet's copy of a security group, as in "an ingress rule for tcp/80 from 10.0.0.0/8"."""
+        direction, protocol = (str(rule.get(name) or "").lower() for name in ("direction", "protocol"))
+        bounds = [str(rule[name]) for name in ("port_range_min", "port_range_max") if rule.get(name) is not None]
+        ports = "/".join(bounds) if "icmp" in protocol else "-".join(dict.fromkeys(bounds))
+        service = "/".join(filter(None, (protocol or "anything", ports)))
+        version = " over IPv6" if str(rule.get("ethertype")).lower() == "ipv6" else ""
+        group = rule.get("remote_group_id")
+        remote = f"members of {names.group(self.topology, str(group)).name}" if group else rule.get("remote_ip_prefix")
+        far_end = f" {'to' if direction == 'egress' else 'from'} {remote}" if remote else ""
+        return f"an {direction or 'undirected'} rule for {service}{version}{far_end}"
 
 
 def _label(node: Node) -> str:

@@ -151,6 +151,7 @@ class Space:
         self.client_block = Variable(manager, self.client.levels[:8])
         self._fields_other_than_client = Variable(manager, range(self.client.levels.stop, manager.num_vars()))
         self._fields_after_server = Variable(manager, range(self.server.levels.stop, manager.num_vars()))
+        self._fields_after_receiver = Variable(manager, range(self.receiver.levels.stop, manager.num_vars()))
 
         self.unfragmented = self.fragment.equal_to(0)
         self.first_fragments = self.fragment.equal_to(1)
@@ -204,6 +205,10 @@ class Space:
     def servers_of(self, connections: Connections) -> Connections:
         """Return the destination addresses that occur in a set, as a set that constrains no other field."""
         return self.client.forget(self._fields_after_server.forget(connections))
+
+    def destinations_of(self, connections: Connections) -> Connections:
+        """Return the destination addresses and receivers that occur in a set, as a set that constrains no other field."""
+        return self.client.forget(self._fields_after_receiver.forget(connections))
 
     def of_service(self, service: Service) -> Connections:
         """Return all connections of a service. A port of None means any port, and ICMP without a type means pings."""

@@ -168,7 +168,7 @@ class DropExplainer:
         for problem in self.problems:
             is_broken_here = problem.kind is Kind.BROKEN and problem.place == termination.device
             if is_broken_here and _covers_any_address(problem, addresses):
-                return _as_explanation(problem)
+                return as_explanation(problem)
         return None
 
     def _explain_missing_object(self, termination: Termination, direct_cause: DropExplanation, is_reply: bool) -> DropExplanation | None:
@@ -214,14 +214,14 @@ class DropExplainer:
         ]
         on_path = [problem for problem in on_path if problem.kind in _FAULT_KINDS or _affected_packets(problem, steps)]
         on_path.sort(key=lambda problem: (problem.kind not in _FAULT_KINDS, "0.0.0.0/0" in problem.prefixes))
-        return _as_explanation(on_path[0]) if on_path else None
+        return as_explanation(on_path[0]) if on_path else None
 
     def explain_next_hop(self, port_id: str, next_hop: str) -> DropExplanation | None:
         """Return the subnet fault that gives the VM on this port a wrong next hop, or None if the audit found none."""
         faults = (problem for problem in self.problems if problem.kind in _FAULT_KINDS and port_id in problem.vms)
         for fault in faults:
             if fault.subject.kind == "subnet" and next_hop in fault.prefixes:
-                return _as_explanation(fault)
+                return as_explanation(fault)
         return None
 
     def _explain_untracked_reply(self, termination: Termination, rule: Rule) -> DropExplanation | None:
@@ -238,7 +238,7 @@ class DropExplainer:
             return drops.lost_tracking(topology, port)
         for chain in (rule.chain_id, *port.filters):
             if problem := lost_reply_rule(topology, port.id, chain):
-                return _as_explanation(problem)
+                return as_explanation(problem)
         return None
 
     def _explain_unenforced_rule(self, termination: Termination) -> DropExplanation | None:
@@ -257,7 +257,7 @@ class DropExplainer:
                 suspects = (rule.id, rule.remote_group, port_id)
                 found = [problem for problem in self.problems if problem.kind is Kind.NOT_MADE and problem.subject.id in suspects]
                 if found:
-                    return _as_explanation(found[0])
+                    return as_explanation(found[0])
                 subject = names.group(topology, group)
                 text = f"rule {rule.id} of {subject} ({security_groups.describe(topology, rule)}) has no effect in MidoNet"
                 return DropExplanation(
@@ -367,5 +367,5 @@ def _covers_any_address(problem: Problem, addresses: set[str]) -> bool:
     return False
 
 
-def _as_explanation(problem: Problem) -> DropExplanation:
+def as_explanation(problem: Problem) -> DropExplanation:
     return DropExplanation(problem.subject, problem.text, problem.fix, problem.kind in _FAULT_KINDS, problem.nodes)
