@@ -126,7 +126,7 @@ checks:
     # Without the default key, an expectation stays the same subject whichever object breaks it.
     subject: {kind: expectation, name: name, key: "''"}
     rests_on: [name]
-    keeps: [scope, definition, expect, vm_names, vm_count, repairs, decider, places, place_kinds, decided_at]
+    keeps: [scope, definition, expect, vm_names, vm_count, repairs, repaired_with, decider, places, place_kinds, decided_at]
     unknown_when: state == 'unknown'
     fails_when: state == 'broken'
     info_when: state == 'holds'
@@ -142,7 +142,7 @@ checks:
       label: broken expectations
       caption: expectation broken
       proof: {module: 'topology_info -a id={decided_by}', output: topology.rules, line: '{decided_by}'}
-      volatile: [key, objects, decided_by, changed, vm_names, vm_count, repairs, decider, decision, places, place_kinds, decided_at]
+      volatile: [key, objects, decided_by, changed, vm_names, vm_count, repairs, repaired_with, decider, decision, places, place_kinds, decided_at]
     causes:
       split_by: decision
 

@@ -105,6 +105,15 @@ def test_expectations_are_one_cause_only_if_one_rule_or_setting_breaks_them(tmp_
     assert sorted(sorted(broken_expectations(cause)) for cause in causes) == sorted(map(sorted, expected))
 
 
+def test_a_cause_proposes_no_rule_that_a_wider_one_of_its_fix_includes(tmp_path):
+    entries = ["acme/web2 reaches acme/db1 tcp/5432", "acme/web* reaches network:db tcp/5432"]
+    diagnosis = diagnose("demo-after-change", tmp_path / "same", *entries)
+    assert diagnosis["causes"][0]["remedy"].count("rule create") == 1
+    assert "--remote-ip 10.0.1.12/32" in diagnosis["expectations"][0]["remedy"]
+    [cause] = diagnose("demo-after-change", tmp_path / "more", entries[0] + "-5433", entries[1])["causes"]
+    assert ("--dst-port 5432:5433" in cause["remedy"], "--remote-group" in cause["remedy"]) == (True, True)
+
+
 def test_a_leftover_address_is_to_be_deleted_and_not_the_rule_that_it_slips_through(tmp_path):
     diagnosis = diagnose("old-address-stays-in-a-group", tmp_path, "tool1 blocked db1 tcp/5432", "web1 blocked db1 tcp/5432")
     stale, member = diagnosis["expectations"]

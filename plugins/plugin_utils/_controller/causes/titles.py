@@ -180,8 +180,9 @@ def remedy(group: FindingGroup, traits: ByCheck[Traits]) -> str:
 
 
 def _remedy_for_expectations(findings: Sequence[Finding]) -> str:
-    """Return the first expectation's remedy, after the repairs that only the others need."""
-    first, *others = findings
+    """Return the first expectation's remedy, after the repairs that only the others need. Repairs that wider ones include are left out."""
+    names = {finding.subject.name for finding in findings}
+    first, *others = (finding for finding in findings if finding.values["repaired_with"] not in names)
     repairs = dict.fromkeys(repair for finding in others for repair in finding.values["repairs"])
     further = [repair for repair in repairs if repair not in first.values["repairs"]]
     omitted = sentence(t"diagnosis.json has {len(further[_MAX_REPAIRS:]):more step}, with each expectation.", t"")

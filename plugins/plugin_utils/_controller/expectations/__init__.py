@@ -11,5 +11,6 @@ path           lists the places that such a connection passes
 pairs          names the sources and destinations that break an expectation
 repairs        finds what it takes to meet it
 new_rules      writes the commands that add the rules which security groups lack
+overlaps       finds the entries whose repairs include those of others
 drift          finds the differences from Neutron that decide such a connection
 """

@@ -74,7 +74,7 @@ class Ends:
         """
         parts = list(map(self.of_term, included))
         exceptions = list(map(self.of_term, excepted))
-        left_out = {_identity(port) for part in exceptions for member in part.members for port in member}
+        left_out = _identities(exceptions)
         members = ([port for port in member if _identity(port) not in left_out] for part in parts for member in part.members)
         end = End(
             members=list(filter(None, members)),
@@ -240,6 +240,10 @@ def compile_pattern(pattern: str) -> re.Pattern[str]:
 def _identity(port: ResolvedEndpoint) -> str:
     """Return what an exception removes: a VM's port with all its addresses, or a single other address."""
     return port["port"] if port["kind"] == "vm" else str(port["addresses"])
+
+
+def _identities(ends: Iterable[End]) -> set[str]:
+    return {_identity(port) for end in ends for member in end.members for port in member}
 
 
 def _project_aliases(project: str | None, name: str | None) -> list[str]:

@@ -14,6 +14,7 @@ from typing import Any
 from msgspec import Struct, field
 
 from ..fleet.topology.expectations import ExpectationResult
+from ..grouping import group_by
 from ..network.endpoint import Endpoint, outside
 from ..network.ip import MalformedAddress, is_ipv4
 from ..network.packet import TCP, UDP
@@ -34,6 +35,7 @@ from .ends import End, Ends
 from .examples import Example, Examples
 from .file import Expectation, terms
 from .new_rules import RuleWriter
+from .overlaps import wider_entries
 from .pairs import BrokenPairs
 from .repairs import RepairFinder, Repairs
 from .undecided import Undecided, no_connection, not_simulated, sender_not_simulated
@@ -50,6 +52,7 @@ class _Case(Struct):
         breaches: The connections that break the expectation, for each sender that has any.
         gaps: The reasons why some of its connections were not verified.
         example: The connection that shows it to be broken, if it is.
+        repaired_with: The name of an expectation that the same rule breaks, and whose repairs include its own.
     """
 
     expectation: Expectation
@@ -60,6 +63,7 @@ class _Case(Struct):
     gaps: list[Undecided] = field(default_factory=list)
     example: Example | None = None
     repairs: Repairs = field(default_factory=Repairs)
+    repaired_with: str = ""
 
     @property
     def vm_ports(self) -> list[ResolvedEndpoint]:
@@ -203,6 +207,10 @@ class _Verifier:
             if case.breaches:
                 self._explain(case)
         writer = RuleWriter(self._cloud.topology, (need for case in cases for need in case.repairs.needs))
+        for alike in group_by((case for case in cases if case.example), lambda case: case.example and case.example.reason).values():
+            wider = wider_entries(self._cloud.topology, {case.expectation.name: case.repairs for case in alike})
+            for case in alike:
+                case.repaired_with = wider.get(case.expectation.name, "")
         return [self._result(case, writer) for case in cases]
 
     def _add_demands(self, case: _Case) -> None:
@@ -260,6 +268,7 @@ class _Verifier:
             vm_names=vm_names,
             vm_count=len(vm_names),
             repairs=repairs,
+            repaired_with=case.repaired_with,
             fix=" ".join([*repairs, example.closing]),
             decided_by=example.decider.id,
             decider=str(example.decider),

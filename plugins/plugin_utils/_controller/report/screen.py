@@ -325,6 +325,8 @@ class _Screen(TerminalPage):
 
         Findings that repeat the title's message, perhaps with other names in it, share a line that shows just where they were found.
         """
+        if cause["grouped_by"] == "decision" and not self.is_verbose:  # the details name the expectations
+            return []
         patterns_in_title = _patterns_in_title(cause)
         repeating = [root for root in cause["findings"] if _message_pattern(root) in patterns_in_title]
         others = [root for root in cause["findings"] if _message_pattern(root) not in patterns_in_title]

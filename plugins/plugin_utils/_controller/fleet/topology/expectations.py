@@ -28,6 +28,7 @@ class ExpectationResult(Struct, kw_only=True):
     vm_names: Annotated[list[str], "The VMs in those pairs."] = []
     vm_count: Annotated[int, "Their number."] = 0
     repairs: Annotated[list[str], "The sentences of `fix` that change the cloud."] = []
+    repaired_with: Annotated[str, "The name of an expectation with the same `decision` whose repairs include these, if any."] = ""
     fix: Annotated[str, "What to do about it."] = ""
     decided_by: Annotated[str, "UUID of the rule, route or other object that decides the connection in the text."] = ""
     decider: Annotated[str, "That object in words."] = ""
