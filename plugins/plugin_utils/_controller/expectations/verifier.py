@@ -203,14 +203,18 @@ class _Verifier:
             outcome = SenderOutcome(engine, sender, by_sender[sender], virtual_addresses)
             for case, connections in demands:
                 _judge(case, Demand(sender, connections), outcome)
+        return self._conclude(cases)
+
+    def _conclude(self, cases: Sequence[_Case]) -> list[ExpectationResult]:
+        """Explain the broken cases, and return all results. The fix of one case depends on what the others need."""
         for case in cases:
             if case.breaches:
                 self._explain(case)
-        writer = RuleWriter(self._cloud.topology, (need for case in cases for need in case.repairs.needs))
         for alike in group_by((case for case in cases if case.example), lambda case: case.example and case.example.reason).values():
             wider = wider_entries(self._cloud.topology, {case.expectation.name: case.repairs for case in alike})
             for case in alike:
                 case.repaired_with = wider.get(case.expectation.name, "")
+        writer = RuleWriter(self._cloud.topology, (need for case in cases for need in case.repairs.needs))
         return [self._result(case, writer) for case in cases]
 
     def _add_demands(self, case: _Case) -> None:

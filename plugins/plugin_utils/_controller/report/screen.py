@@ -188,7 +188,8 @@ class _Screen(TerminalPage):
         """Add a cause with its evidence, impact, proof and fix."""
         start = len(self.lines)
         self._add_title(cause)
-        named_checks = self._add_details(cause, self._finding_lines(cause))
+        are_findings_named = cause["grouped_by"] == "decision" and not self.is_verbose  # the details list these expectations
+        named_checks = self._add_details(cause, [] if are_findings_named else self._finding_lines(cause))
         for quote in cause["quotes"][:_MAX_QUOTES]:
             self.put(self.label("log"), plain(quote["title"]))  # not shortened, because the exception comes last
         for change in _related_changes(cause, changes)[:_MAX_CHANGES]:
@@ -325,8 +326,6 @@ class _Screen(TerminalPage):
 
         Findings that repeat the title's message, perhaps with other names in it, share a line that shows just where they were found.
         """
-        if cause["grouped_by"] == "decision" and not self.is_verbose:  # the details name the expectations
-            return []
         patterns_in_title = _patterns_in_title(cause)
         repeating = [root for root in cause["findings"] if _message_pattern(root) in patterns_in_title]
         others = [root for root in cause["findings"] if _message_pattern(root) not in patterns_in_title]
