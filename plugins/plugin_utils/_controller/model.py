@@ -55,8 +55,6 @@ PROVISIONAL: tuple[FindingState, ...] = ("transitional", "unsettled", "gone", "o
 
 # The check that has a finding for each entry of midonet_expectations. Its "info" means that the expectation is met.
 EXPECTATIONS_CHECK = "topology.expectations"
-# The checks whose failures come from simulated packets.
-SIMULATED_CHECKS = (EXPECTATIONS_CHECK, "topology.promises")
 
 # Key in Finding.values. If it is true, a finding in doubt is "inconclusive".
 MAY_BE_OUTAGE = "may_be_outage"

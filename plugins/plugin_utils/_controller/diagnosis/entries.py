@@ -10,7 +10,7 @@ from typing import Any, cast
 from msgspec.structs import asdict
 
 from ..host_access import access_problem
-from ..model import EXPECTATIONS_CHECK, SIMULATED_CHECKS, Finding, Subject
+from ..model import EXPECTATIONS_CHECK, Finding, Subject
 from ..record.diagnosis import (
     CauseEntry,
     Diagnosis,
@@ -195,8 +195,8 @@ def _impact_on_expectations(cause: CauseEntry) -> str:
 
 
 def certainty_of(cause: CauseEntry) -> str:
-    """Return the word for how well a cause is established. What only a simulation shows was not observed."""
-    is_simulated = all(finding["check"] in SIMULATED_CHECKS for finding in cause["findings"])
+    """Return the word for how well a cause is established. What only a simulated packet shows was not observed."""
+    is_simulated = all(finding["check"] == EXPECTATIONS_CHECK or finding["values"].get("sender") for finding in cause["findings"])
     return "simulated" if is_simulated and cause["certainty"] == "direct evidence" else cause["certainty"]
 
 

@@ -16,7 +16,7 @@ from typing import Any, cast
 from msgspec import Struct, field
 
 from ...diagnosis.check_details import CheckDetails
-from ...diagnosis.entries import FindingKey, cause_titles, entry_key, finding_dict, finding_key
+from ...diagnosis.entries import FindingKey, cause_titles, certainty_of, entry_key, finding_dict, finding_key
 from ...diagnosis.gaps import unmet_requirements
 from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
@@ -369,6 +369,7 @@ def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingP
         "title": cause["title"],
         "details": cause["details"],
         "certainty": cause["certainty"],
+        "certainty_text": certainty_of(cause),
         "remedy": cause["remedy"],
         "explains": cause["explains"]["findings"],
         "known": any(map(_is_problem, counterparts)),
