@@ -83,7 +83,7 @@ checks:
       Running VMs reach their neighbours, floating IPs and external hosts as their security groups allow, each public address is announced
       and reached from each uplink, gateways share their flow state, and the tables of a network agree.
     not_in_trace: true
-    keeps: [key, sender, function]
+    keeps: [key, sender, function, is_simulated]
     subjects: fleet.topology_problems
     subject: {kind: object, name: name, key: key}
     rests_on: [key, kind, nodes, vm_ports]

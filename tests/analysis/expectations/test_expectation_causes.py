@@ -9,11 +9,12 @@ from typing import Any
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.analysis import Analysis
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import broken_expectations
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import broken_expectations, certainty_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.diagnosis import Diagnosis
 
 from tests.support import records
 from tests.support.clouds.edited_cloud import Change, EditedCloud
+from tests.support.clouds.known_clouds import real_analysis
 from tests.support.scenarios.schema import in_file
 
 CHECK = "topology.expectations"
@@ -112,6 +113,12 @@ def test_a_cause_proposes_no_rule_that_a_wider_one_of_its_fix_includes(tmp_path)
     assert "--remote-ip 10.0.1.12/32" in diagnosis["expectations"][0]["remedy"]
     [cause] = diagnose("demo-after-change", tmp_path / "more", entries[0] + "-5433", entries[1])["causes"]
     assert ("--dst-port 5432:5433" in cause["remedy"], "--remote-group" in cause["remedy"]) == (True, True)
+
+
+def test_only_a_cause_that_a_simulated_connection_shows_is_called_simulated():
+    causes = real_analysis("past-five-faults").diagnosis["causes"]
+    labels = {(cause["findings"][0]["check"], certainty_of(cause)) for cause in causes}
+    assert labels >= {("topology.promises", "simulated"), ("topology.port.bound", "direct evidence")}
 
 
 def test_a_leftover_address_is_to_be_deleted_and_not_the_rule_that_it_slips_through(tmp_path):

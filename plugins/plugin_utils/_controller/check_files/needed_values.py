@@ -76,7 +76,7 @@ KNOWN_VALUES = (
     # diagnosis/ and playbooks/trace/
     KnownValues((AFFECTED_PORTS, TRANSITIONAL_STATE, "server_id"), "if kept"),
     KnownValues(("arrived", "policy_id", "used_for", TOLERABLE_LOSS, UNPROBED_RACKS), "if kept"),
-    KnownValues(("kind", "nodes", "condition"), "if kept", lambda check: check.subject.kind == "object"),
+    KnownValues(("kind", "nodes", "condition", "is_simulated"), "if kept", lambda check: check.subject.kind == "object"),
     KnownValues(("scope", "decided_by", "definition"), "if kept", lambda check: check.subject.kind == "expectation"),
     # confirmation/
     KnownValues(("needs_watch", "needs_counters", "is_presumed", "leftover", "may_linger", "sender", SAMPLE_HOSTS), "if kept"),

@@ -196,7 +196,7 @@ def _impact_on_expectations(cause: CauseEntry) -> str:
 
 def certainty_of(cause: CauseEntry) -> str:
     """Return the word for how well a cause is established. What only a simulated packet shows was not observed."""
-    is_simulated = all(finding["check"] == EXPECTATIONS_CHECK or finding["values"].get("sender") for finding in cause["findings"])
+    is_simulated = all(finding["check"] == EXPECTATIONS_CHECK or finding["values"].get("is_simulated") for finding in cause["findings"])
     return "simulated" if is_simulated and cause["certainty"] == "direct evidence" else cause["certainty"]
 
 

@@ -47,6 +47,7 @@ class TopologyProblem(Struct, kw_only=True):
     vm_ports: Annotated[list[str], "UUIDs of the ports of the running VMs that it affects."] = []
     vms: Annotated[str, "The first of them, as a phrase."] = ""
     sender: Annotated[str, "UUID of the port whose connection showed it, if any."] = ""
+    is_simulated: Annotated[bool, "A simulated connection showed it."] = False
     nodes: Annotated[str, "UUIDs of the further objects that show it, with spaces between them."] = ""
     changed: Annotated[str, "When and by whom the object that shows it was last changed, as a clause; empty if NSDB does not tell."] = ""
     answered: Annotated[str, "A connection that it should block and that was answered, while none failed; empty if there is none."] = ""
@@ -238,6 +239,7 @@ def _problem_entry(topology: Topology, problem: audit.Problem) -> TopologyProble
         vm_ports=vms,
         vms=names.listing((names.port(topology, vm).name for vm in vms), _MAX_NAMED_VMS),
         sender=problem.sender,
+        is_simulated=bool(problem.example),
         nodes=" ".join(filter(None, problem.nodes)),
         changed=changes.last_change(topology, problem.nodes, f"{problem.text} {problem.fix}"),
     )
