@@ -4,7 +4,7 @@
 """Generate the parts of the modules that follow from the code: RETURN, the commands they run, action stubs and lists of modules.
 
 Return values come from the facts' record types, and samples from a host of the demo record. DOCUMENTATION and EXAMPLES are written by
-hand in plugins/modules, as are the return values of a module with a `view`.
+hand in plugins/modules, as are the return values that are not facts, such as those of a module with a `view`.
 """
 
 from __future__ import annotations
@@ -217,9 +217,10 @@ def build_return(name: str) -> dict[str, Any]:
     """Build the RETURN of an _info module, with samples."""
     query = info.QUERIES[name]
     schemas = {**schema_of(host_facts.HostFacts)["properties"], "topology": schema_of(data_type(Topology))}
-    found = document(name, "RETURN") if query.view else {one: schema_to_doc(schemas[one], _HOST_RESPONDED) for one in query.subsystems}
-    for value in () if query.view else found.values():
-        value["description"] += " Null if unavailable; RV(about) says why."
+    found = document(name, "RETURN")
+    for one in () if query.view else query.subsystems:
+        found[one] = schema_to_doc(schemas[one], _HOST_RESPONDED)
+        found[one]["description"] += " Null if unavailable; RV(about) says why."
     found["about"] = about_doc(query.subsystems)
     given = replay_module(name, SAMPLE_HOSTS[name])
     return {one: value if one == "about" else {**value, "sample": shorten_sample(given[one])} for one, value in found.items()}
@@ -236,6 +237,16 @@ def render_facts_return() -> str:
             value.pop("contains", None)
             value["description"] = f"See RV(midonet.diagnostics.{module}#module:{name})."
         facts[name] = value
+    facts["bindings"] = {
+        "description": Paragraphs(
+            [
+                "The host's port bindings, if O(gather_subset) names them.",
+                "Same fields as RV(midonet.diagnostics.host_bindings_info#module:bindings).",
+            ]
+        ),
+        "type": "list",
+        "elements": "dict",
+    }
     facts["about"] = {
         "description": "How complete each subsystem's data is, as in RV(midonet.diagnostics.datapath_info#module:about).",
         "type": "dict",

@@ -11,7 +11,8 @@ author:
   - the MidoNet diagnostics authors (!UNKNOWN)
 version_added: 1.0.0
 description:
-  - Queries Quagga or FRR in the agent's BGP namespaces and returns their sessions, addresses, interfaces and key routes.
+  - Queries Quagga or FRR in the agent's BGP namespaces and returns their sessions, addresses, interfaces and BGP tables.
+  - Of a long table, only the first thousand lines and the router's own networks are read. O(prefix) finds any other network.
   - Passwords in the configuration are removed on the host.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
@@ -167,6 +168,12 @@ bgp:
               type: list
               elements: dict
               contains: *id001
+            table:
+              description: All paths if the table is complete. Otherwise its first thousand lines, and the router's own
+                networks.
+              type: list
+              elements: dict
+              contains: *id001
         zebra:
           description: The routing daemons and all their routes; null if not requested.
           type: dict
@@ -276,6 +283,9 @@ bgp:
           own:
             - {network: 198.51.100.0/24, valid: true, best: true, multipath: false, internal: false, dampened: false,
               next_hop: 0.0.0.0, metric: 0, local_preference: null, weight: 32768, as_path: '', origin: igp}
+          table:
+            - {network: 0.0.0.0/0, valid: true, best: true, multipath: false, internal: false, dampened: false, next_hop: 203.0.113.2,
+              metric: 0, local_preference: null, weight: 0, as_path: '64512', origin: igp}
         paths: null
         zebra: null
         configured:

@@ -23,6 +23,8 @@ options:
         leave one out.
       - Subsystems that you name are collected regardless of the host's groups, including expensive commands. Otherwise the host's
         groups decide, and expensive commands are skipped.
+      - V(bindings) is not part of V(all), because the host has to read its part of NSDB for it. It only works in a task, not under
+        C(gather_facts).
       - Subsets of M(ansible.builtin.setup) are accepted and ignored, so that both modules can share one list.
       - Ansible does not pass a play's C(gather_subset) or C(gather_timeout) to this module. Set them with C(module_defaults).
     type: list
@@ -1221,6 +1223,12 @@ ansible_facts:
                 end_s: {description: 'When it ended, likewise.', type: float}
                 samples: {description: Number of bad samples in it., type: int}
                 state: {description: 'How it began: lost, down, silent, not_serving, stopped or gone.', type: str}
+        bindings:
+          description:
+            - The host's port bindings, if O(gather_subset) names them.
+            - Same fields as RV(midonet.diagnostics.host_bindings_info#module:bindings).
+          type: list
+          elements: dict
         about: {description: 'How complete each subsystem''s data is, as in RV(midonet.diagnostics.datapath_info#module:about).',
           type: dict}
       sample:

@@ -16,8 +16,8 @@ description:
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:
-  - Runs the commands C(agent.config), C(agent.log), C(api.log), C(nsdb.cassandra_connect), C(nsdb.remote_probes), C(nsdb.sessions),
-    C(nsdb.zookeeper_connect).
+  - Runs the commands C(agent.config), C(agent.log), C(agent.settings), C(api.log), C(nsdb.cassandra_connect), C(nsdb.remote_probes),
+    C(nsdb.sessions), C(nsdb.zookeeper_connect).
 seealso:
   - module: midonet.diagnostics.zookeeper_info
   - module: midonet.diagnostics.cassandra_info

@@ -18,7 +18,10 @@ description:
   - The result has the same structure for all tool versions. Values that are not available are null.
 options:
   peers:
-    description: IPv4 addresses of the peers, for instance those that M(midonet.diagnostics.tunnel_zone_info) returns.
+    description:
+      - IPv4 addresses, or hosts or groups of the inventory. A group stands for its hosts other than the one that pings.
+      - A host is pinged at its tunnel address. To find it, two more calls read the hosts and tunnel zones from NSDB.
+      - If a host is in no tunnel zone, or NSDB cannot be read, its address in the inventory is used. RV(peers) says which was pinged.
     type: list
     elements: str
     required: true
@@ -45,13 +48,17 @@ extends_documentation_fragment:
 EXAMPLES = r"""
 - name: Send packets to other hosts
   midonet.diagnostics.ping_info:
-    peers: [172.16.2.43, 172.16.2.44]
+    peers: [172.16.2.43, 172.16.2.44]  # or hosts and groups: [compute3, gateway]
   become: true
   register: result
 
 - name: Assert that full-size packets arrive
   ansible.builtin.assert:
     that: result.probes.ping_full_size | selectattr('loss_ratio', 'gt', 0) | list | length == 0
+
+- name: Show the addresses that were pinged
+  ansible.builtin.debug:
+    var: result.peers
 
 - name: Show peers with a lower path MTU
   ansible.builtin.debug:
@@ -60,6 +67,17 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+peers:
+  description: The addresses that were pinged.
+  returned: when the host responded
+  type: list
+  elements: dict
+  contains:
+    name: {description: The host's name in the inventory; null for a peer that was given as an address., type: str}
+    address: {description: The address., type: str}
+    origin: {description: 'Where the address comes from. One of V(given), V(tunnel_zone), V(inventory).', type: str}
+  sample:
+    - {name: null, address: 172.16.2.44, origin: given}
 probes:
   description: Results of pinging the tunnel peers. Null if unavailable; RV(about) says why.
   returned: when the host responded

@@ -196,7 +196,7 @@ def test_flows_info_explains_that_the_host_lacks_python(ansible: AnsibleRunner) 
         ("midonet_facts", {"gather_subsets": "all"}, 'gather_subsets is not an option of midonet_facts (did you mean "gather_subset"?)'),
         ("midonet_facts", {"gather_subset": "lnks"}, "gather_subset: lnks is not a subset; did you mean links?"),
         ("ping_info", {}, "ping_info: missing required arguments: peers"),
-        ("ping_info", {"peers": "gw1"}, "ping_info: peers: 'gw1' is not an IPv4 address"),
+        ("ping_info", {"peers": "gw9"}, "ping_info: peers: 'gw9' is not an IPv4 address"),
         ("midonet_facts", {"gather_timeout": "long"}, "midonet_facts: argument 'gather_timeout'"),
     ],
 )

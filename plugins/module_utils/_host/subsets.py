@@ -17,6 +17,8 @@ ARGUMENTS: dict[str, Any] = {
     "query": {"type": "str"},
 }
 
+# The subset that only the controller can build, from NSDB. It has to be named: "all" does not include it.
+BINDINGS = "bindings"
 
 # Subsystems that need parameters, with a reason that names the module which accepts them.
 _NEED_PARAMETERS = {"probes": "no peers were given; use midonet.diagnostics.ping_info to probe them"}
@@ -38,15 +40,16 @@ def result(facts: Mapping[str, Any], wanted: Iterable[str]) -> dict[str, Any]:
 def wanted_subsystems(gather_subset: str | Iterable[str], all_subsystems: Iterable[str]) -> list[str]:
     """Return the subsystems that `gather_subset` selects, in the order of `all_subsystems`.
 
-    "all" selects everything, and is implied if there are only exclusions. "min" selects "host". "!name" excludes a subsystem, and "!all"
-    excludes everything except "host" and the subsystems that are named. Subsets of ansible.builtin.setup ("hardware", "!facter", …) are
-    accepted but match nothing, because gather_facts passes the same list to every fact module.
+    "all" selects everything but BINDINGS, and is implied if there are only exclusions. "min" selects "host". "!name" excludes a subsystem,
+    and "!all" excludes everything except "host" and the subsystems that are named. Subsets of ansible.builtin.setup ("hardware",
+    "!facter", …) are accepted but match nothing, because gather_facts passes the same list to every fact module.
 
     Raises:
         ValueError: A subset is unknown. The message is one line.
     """
     names = list(all_subsystems)
     subsets = {"all": set(names), "min": {"host"}}
+    names.append(BINDINGS)
     subsets.update((name, {name}) for name in names)
 
     included: set[str] = set()

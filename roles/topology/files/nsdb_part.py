@@ -46,9 +46,11 @@ class PartialSnapshot(object):
     Args:
         names: The endpoints as the user named them, such as addresses, names or UUIDs.
         copies: Further copies of Neutron's objects to read: by kind, their UUIDs, or None for all.
+        with_uplinks: Read the uplinks and the paths from them too.
     """
 
-    def __init__(self, journal, tree, names, copies):
+    def __init__(self, journal, tree, names, copies, with_uplinks=True):
+        self.with_uplinks = with_uplinks
         self.copies = copies
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
@@ -91,7 +93,7 @@ class PartialSnapshot(object):
         self.print_interfaces(endpoints)
         if len(endpoints) <= MAX_PORTS_PER_NAME * len(self.names):
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
-            uplinks = objects.get("Port", search.uplinks(bound_ports))
+            uplinks = objects.get("Port", search.uplinks(bound_ports) if self.with_uplinks else ())
             self.follow_paths(endpoints, uplinks)
             self.print_remote_members(endpoints)
             self.print_interfaces(uplinks)

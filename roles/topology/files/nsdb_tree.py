@@ -9,7 +9,7 @@ key is just the UUID.
 import collections
 import struct
 
-from nsdb_kinds import NAME_DECODERS, ZOOM, key_of, last_writer, layouts
+from nsdb_kinds import NAME_DECODERS, UUID, ZOOM, key_of, last_writer, layouts
 from zookeeper_client import GET_CHILDREN, GET_DATA, OLD_ROOT, each_child, setting, take_bytes
 
 # zxid: the transaction that last wrote the node. children: the number of its children.
@@ -29,6 +29,12 @@ class Tree(object):
     def __init__(self, zookeeper, generation):
         self.zookeeper = zookeeper
         self.generation, self.root, self.kinds = find_layout(zookeeper, generation)
+        self.owners = {}  # by the name of a kind, the only owners whose nodes are listed
+
+    def keep_only_hosts(self, names):
+        """Hide all of a legacy tree but its hosts, its tunnel zones, and the bindings of the hosts whose UUIDs are among these names."""
+        self.kinds = [kind for kind in self.kinds if kind.name in ("Host", "HostAlive", "Binding", "TunnelZone", "ZoneMember")]
+        self.owners["Binding"] = [(name,) for name in names if UUID.match(name)]
 
     def count(self):
         """Return {kind name: number of nodes} for the kinds whose nodes are all in one folder, which takes only one request each."""
@@ -43,6 +49,7 @@ class Tree(object):
                 must have the same length. The default matches every key.
             listings: A dict in which to cache the listings of folders with optional children, which several kinds share.
         """
+        owners = self.owners.get(kind.name, owners)
         if not owners:
             return
         steps = kind.pattern.split("/")

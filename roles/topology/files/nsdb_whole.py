@@ -171,7 +171,7 @@ class FullSnapshot(object):
 
     def list_related_tables(self, tree):
         """List the MAC and ARP tables of the networks involved in a change again, because a port's entries come and go with the port."""
-        networks = {key for key in self.related if key in self.listed["Network"]}
+        networks = {key for key in self.related if key in self.listed.get("Network", ())}
         for kind in tree.kinds:
             if kind.decode is not table_entry and kind.name not in BRIDGE_FOLDERS:
                 continue

@@ -10,6 +10,7 @@ GENERATION  legacy, v5 or - (unknown)
 NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are given, only their part of a 5.x topology is read
 +copies     in a partial read, read all copies of Neutron's objects too
 +KIND:UUID,... in a partial read, read these copies too
++hosts      in both generations, read only the hosts, the tunnel zones, and the bindings of the hosts whose UUIDs are among the names
 +root       read nothing, and print only the generation and the root that this host uses
 
 $ZOO_CFG names the configuration of this host's own server, if it has one.
@@ -35,6 +36,7 @@ from nsdb_whole import FullSnapshot, NeedsMoreTime
 from zookeeper_client import ZooKeeper, setting
 from zookeeper_config import ONLY_TLS, own_config
 
+ONLY_HOSTS = "+hosts"
 ONLY_ROOT = "+root"
 WITH_COPIES = "+copies"
 
@@ -47,13 +49,15 @@ class Reader(object):
         generation: "v5", "legacy", or "-" if unknown.
         names: The endpoints for a partial read. If empty, the full topology is read.
         copies: The copies of Neutron's objects that a partial read includes, as for PartialSnapshot.
+        only_hosts: The query has the word +hosts.
     """
 
-    def __init__(self, deadline, generation, names, copies):
+    def __init__(self, deadline, generation, names, copies, only_hosts):
         self.deadline = deadline
         self.generation = generation
         self.names = names
         self.copies = copies
+        self.only_hosts = only_hosts
         self.journal = Journal()
         self.snapshot = None
 
@@ -67,6 +71,8 @@ class Reader(object):
         with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
             tree = Tree(zookeeper, self.generation)
             self.generation = tree.generation
+            if self.only_hosts and tree.generation == "legacy":
+                tree.keep_only_hosts(self.names)
             self.snapshot = self.snapshot_for(tree)
             # If the output is cut, this first header shows how much is missing.
             self.journal.add_header(server, tree, self.snapshot.summary())
@@ -85,14 +91,14 @@ class Reader(object):
             return self.snapshot or FullSnapshot(self.journal, tree)
         if self.snapshot:
             self.snapshot.withdraw()
-        return PartialSnapshot(self.journal, tree, self.names, self.copies)
+        return PartialSnapshot(self.journal, tree, self.names, self.copies, with_uplinks=not self.only_hosts)
 
 
 def wanted_copies(query):
     """Return {kind: UUIDs, or None for all} for the copies of Neutron's objects that the words of a query ask for."""
     if WITH_COPIES in query:
         return {name: None for name, _folder, _classes, _others in NEUTRON}
-    lists = (word[1:].split(":") for word in query if word.startswith("+"))
+    lists = (word[1:].split(":") for word in query if word.startswith("+") and word != ONLY_HOSTS)
     return {kind_name: uuids.split(",") for kind_name, uuids in lists}
 
 
@@ -105,7 +111,7 @@ def main(seconds, own_server="", generation="-", *query):
         Journal().add_notice({"type": generation, "name": setting("root_key")})
         return 0
     names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in query if not name.startswith("+")]
-    reader = Reader(time.time() + float(seconds), generation, names, wanted_copies(query))
+    reader = Reader(time.time() + float(seconds), generation, names, wanted_copies(query), ONLY_HOSTS in query)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):

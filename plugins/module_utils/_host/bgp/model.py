@@ -107,6 +107,7 @@ class Routes(TypedDict):
     complete: Annotated[bool, "The whole table was seen."]
     default: Annotated[list[Path], "Paths for the default route or 0.0.0.0/1."]
     own: Annotated[list[Path], "Networks that this router originates."]
+    table: Annotated[list[Path], "All paths if the table is complete. Otherwise its first thousand lines, and the router's own networks."]
 
 
 class NextHop(TypedDict):

@@ -78,7 +78,7 @@ def parse_part(text: str) -> Parsed[Table]:
 
 
 def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
-    """Summarise ``show ip bgp`` as its default routes, its locally originated networks and the size of the table.
+    """Summarise ``show ip bgp`` as its paths, its default routes, its locally originated networks and the size of the table.
 
     A table with the whole Internet has 900,000 rows, so the collector keeps only the first ones, the router's own and the totals.
     The counts are the daemon's totals if it prints them, and otherwise the rows are counted.
@@ -93,6 +93,7 @@ def parse_vtysh_rib_summary(text: str) -> Parsed[Routes]:
         complete=parsed.state == OK and path_total in (None, len(paths)),
         default=[path for path in paths if path["network"] in _DEFAULT_ROUTES],
         own=[path for path in paths if path["weight"] == LOCAL_ORIGIN_WEIGHT],
+        table=paths,
     )
     return Parsed(parsed.state, routes, parsed.unparsed, parsed.error)
 

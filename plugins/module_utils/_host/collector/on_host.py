@@ -11,7 +11,7 @@ from typing import Any, Iterable
 
 from .. import facts as host_facts
 from ..redaction.outputs import Pseudonymiser
-from ..subsets import result, wanted_subsystems
+from ..subsets import BINDINGS, result, wanted_subsystems
 from . import compiled
 from .command import Command
 from .stream import CollectorOutput, decode
@@ -31,9 +31,11 @@ def facts(gather_subset: str | Iterable[str], timeout_s: float) -> dict[str, Any
         The facts of the selected subsystems, with their collection status under "about".
 
     Raises:
-        ValueError: A subset is unknown.
+        ValueError: A subset is unknown, or needs the controller.
     """
     subsystems = wanted_subsystems(gather_subset, host_facts.SUBSYSTEMS)
+    if BINDINGS in subsystems:
+        raise ValueError(f"gather_subset: gather_facts cannot collect {BINDINGS}; use midonet.diagnostics.midonet_facts in a task")
     nonce = os.urandom(16).hex()
     pseudonymiser = Pseudonymiser(os.urandom(32))
     stream = run(script(nonce, timeout_s, pseudonymiser.host_key), timeout_s)

@@ -27,6 +27,7 @@ class FlowEndpoints:
         outputs: The set of datapath ports that it outputs to.
         in_port: The ingress datapath port, or None.
         ethertype: The EtherType as a number, or None.
+        protocol: The IP protocol as a number, or None.
         tunnel_source: The tunnel address that the packets come from, or None.
         mask: The flow's Mask, which decides which other packets match too.
     """
@@ -36,7 +37,7 @@ class FlowEndpoints:
         self.printed_values = set()
         self.peers = set()
         self.outputs = set()
-        self.in_port = self.ethertype = self.tunnel_source = None
+        self.in_port = self.ethertype = self.protocol = self.tunnel_source = None
         self.mask = Mask(flow)
         self._read_keys(flow["keys"] or ())
         if flow["match"]:
@@ -61,6 +62,7 @@ class FlowEndpoints:
             elif name == "Encap":
                 self._read_keys(key["keys"])
             elif name in ("IPv4", "IPv6"):
+                self.protocol = key.get("proto")
                 self._add_source_and_destination("address", key, "src", "dst")
             elif name == "ARP":
                 self._add_source_and_destination("address", key, "sip", "tip")
@@ -81,7 +83,8 @@ class FlowEndpoints:
         self._add_source_and_destination("address", match, "NetworkSrc", "NetworkDst")
         self._add_source_and_destination("mac", match, "EthSrc", "EthDst")
         # FlowMatch reuses the port fields for the ICMP type and code, and NetworkProto for the ARP operation.
-        if match.get("NetworkProto") in _PROTOCOLS_WITH_PORTS and match.get("EtherType") != _ETHERTYPE_ARP:
+        self.protocol = None if self.ethertype == _ETHERTYPE_ARP else match.get("NetworkProto")
+        if self.protocol in _PROTOCOLS_WITH_PORTS:
             self._add_source_and_destination("port", match, "SrcPort", "DstPort")
 
     def _add_source_and_destination(self, kind, fields, source_field, destination_field):

@@ -2,8 +2,8 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The *_info modules: query one host for facts, without a record.
 
-Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one, and so does the topology if NSDB
-cannot be read.
+Commands run in one call. nsdb_info, ping_info, and bgp_info with a prefix need a second one. So does the topology if NSDB
+cannot be read, or if the host's ID selects a part of it.
 
 To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_modules.py), document it in plugins/modules, and run
 `make generate`. Most facts need no module of their own, because midonet_facts returns them all.
@@ -12,7 +12,7 @@ To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_mod
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
+from typing import Any, Literal
 
 from ansible.errors import AnsibleError
 from msgspec import Struct, field
@@ -24,6 +24,7 @@ from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, descri
 from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
 from ..analysis.gc_tuning import without_garbage_collection
+from ..fleet.hosts import cassandra_servers_in
 from ..linux.routing import PrefixTable
 from ..model import UUID
 from ..network import ip
@@ -38,7 +39,7 @@ from ..topology.explain.show_object import object_by_source, port_state
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..topology.partial_read import UserQuery
-from . import neutron
+from . import neutron, ping_peers
 from .base import BaseAction, InfoAction
 from .host import HostOutput, TaskHost, list_neutron_on_controller
 from .query import Query, documented_schema
@@ -74,6 +75,8 @@ class InfoQuery(Struct, frozen=True):
             module's arguments.
         preparatory_commands: IDs of commands that run only to provide facts for `second_round_params`.
         user_queries: If not empty, only the part of NSDB around the endpoints of these queries is read.
+        nsdb_scope: With "own_host", only the hosts, the tunnel zones and this host's bindings are read from NSDB.
+            "own_host_or_all" is the same, but a host without an ID reads everything.
     """
 
     subsystems: tuple[str, ...]
@@ -83,6 +86,11 @@ class InfoQuery(Struct, frozen=True):
     second_round_params: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
     preparatory_commands: tuple[str, ...] = ()
     user_queries: tuple[UserQuery, ...] = ()
+    nsdb_scope: Literal["all", "own_host", "own_host_or_all"] = "all"
+
+
+def _host_id(facts: HostFacts) -> str | None:
+    return facts["agent"]["host_id"] if facts["agent"] else None
 
 
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
@@ -90,7 +98,7 @@ def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
 
     Each is None if it could not be read. A host without an ID gets the bindings of all hosts.
     """
-    host_id = facts["agent"]["host_id"] if facts["agent"] else None
+    host_id = _host_id(facts)
     ports = facts["datapath"]["ports"] if facts["datapath"] else None
     port_names = None if ports is None else sorted({port["name"] for port in ports})
     return {"host_id": host_id, "bindings": _bindings_of(facts, host_id, port_names), "ports": port_names}
@@ -160,9 +168,10 @@ def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str,
     Raises:
         Missing: No servers are configured, or the configuration could not be read. In that case the message says why.
     """
-    config = facts["agent"]["config"] if facts["agent"] else None
-    if config:
-        servers = {"zookeeper_servers": config["zookeeper_servers"], "cassandra_servers": config["cassandra_servers"]}
+    agent = facts["agent"]
+    if agent and (config := agent["config"]):
+        cassandra_servers = config["cassandra_servers"] or cassandra_servers_in(agent["settings"])
+        servers = {"zookeeper_servers": config["zookeeper_servers"], "cassandra_servers": cassandra_servers}
         listed = {name: addresses for name, addresses in servers.items() if addresses}
         if listed:
             return listed
@@ -173,18 +182,18 @@ def _server_params(facts: HostFacts, _arguments: Mapping[str, Any]) -> dict[str,
 
 
 def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, Any]:
-    """Convert the options of ping_info to parameters for the ping commands.
+    """Convert the options of ping_info, with addresses as its peers, to parameters for the ping commands.
 
     By default, the source address comes from the route to the first peer, and the payload fills the MTU of that address's interface.
 
     Raises:
-        UserError: There are no peers, or an address is invalid.
+        UserError: The source is invalid.
         Missing: No source address could be determined.
     """
-    peers = [_parse_address("peers", peer) for peer in arguments["peers"]]
+    peers = arguments["peers"]
     if not peers:
-        raise UserError("ping_info: peers is empty")
-    source = _parse_address("source", arguments["source"]) if arguments.get("source") else _source_address(facts, peers[0])
+        raise Missing("the peers include no other host")
+    source = _parse_source(arguments["source"]) if arguments.get("source") else _source_address(facts, peers[0])
     if source is None:
         raise Missing(f"this host has no usable route to {peers[0]}, or no source address for it")
     payload_bytes = arguments.get("payload_bytes") or _full_size_payload(facts, source)
@@ -194,11 +203,11 @@ def _ping_params(facts: HostFacts, arguments: Mapping[str, Any]) -> dict[str, An
     return params
 
 
-def _parse_address(option: str, text: str) -> str:
-    """Return the IPv4 address given for an option of ping_info, or raise UserError if it is invalid."""
+def _parse_source(text: str) -> str:
+    """Return the IPv4 address given as the source of ping_info, or raise UserError if it is invalid."""
     address = str(text).strip()
     if not ip.is_ipv4_address(address):
-        raise UserError(f"ping_info: {option}: {text!r} is not an IPv4 address")
+        raise UserError(f"ping_info: source: {text!r} is not an IPv4 address")
     return address
 
 
@@ -255,8 +264,9 @@ QUERIES: dict[str, InfoQuery] = {
             *_TOPOLOGY_DETAILS,
         ),
         view=_bindings_view,
+        nsdb_scope="own_host_or_all",
     ),
-    "nsdb_info": InfoQuery(("nsdb",), second_round_params=_server_params),
+    "nsdb_info": InfoQuery(("nsdb",), second_round_params=_server_params, preparatory_commands=("agent.settings",)),
     "ping_info": InfoQuery(
         ("probes",),
         arguments={
@@ -275,6 +285,10 @@ QUERIES: dict[str, InfoQuery] = {
     ),
     "zookeeper_info": InfoQuery(("zookeeper",)),
 }
+
+_TUNNEL_ADDRESSES = InfoQuery(
+    ("topology",), excluded_commands=_TOPOLOGY_DETAILS, preparatory_commands=("agent.host_id",), nsdb_scope="own_host"
+)
 
 
 class ActionModule(InfoAction):
@@ -305,7 +319,39 @@ def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task
     Raises:
         UserError: An argument is invalid.
     """
-    query = _narrow_to_object(QUERIES[name], arguments)
+    if name == "ping_info":
+        return _ping(action, arguments, task_vars)
+    return run_query(action, _narrow_to_object(QUERIES[name], arguments), arguments, task_vars)
+
+
+def _ping(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Run ping_info, which first reads the tunnel zones if a peer is given by name."""
+    given = ping_peers.expand(arguments["peers"], task_vars, action.template)
+    topology, host_id, why_unread = None, None, ""
+    if any(peer.name for peer in given):
+        facts = host_facts_of(action, task_vars, _TUNNEL_ADDRESSES, {})
+        if isinstance(facts, str):
+            return internal_error_result(facts)
+        topology, host_id, why_unread = facts["topology"], _host_id(facts), facts["about"]["topology"]["reason"]
+    peers = [ping_peers.locate(peer, topology or Topology(), host_id) for peer in given]
+    addresses = list(dict.fromkeys(peer["address"] for peer in peers))
+    result = run_query(action, QUERIES["ping_info"], {**arguments, "peers": addresses}, task_vars)
+    if "unreachable" in result:
+        return result
+    if why_unread and any(peer["origin"] == "inventory" for peer in peers):
+        reason = f"the tunnel addresses are not known, so the inventory's were used: {why_unread}"
+        result["about"] = with_reason(result["about"], reason)
+    return {**result, "peers": peers}
+
+
+def with_reason(about: CollectionStatus, reason: str) -> CollectionStatus:
+    """Return a collection status with a further reason why the facts are not fully known."""
+    state = "partial" if about["state"] == "known" else about["state"]
+    return {**about, "state": state, "reason": "; ".join(filter(None, (about["reason"], reason)))}
+
+
+def run_query(action: BaseAction, query: InfoQuery, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Collect the facts of a query, and return them as run_module() does."""
     facts = host_facts_of(action, task_vars, query, arguments)
     if isinstance(facts, str):  # why the host could not be queried
         return internal_error_result(facts)
@@ -394,6 +440,8 @@ def host_facts_of(
         about = facts["about"][name]
         if about["crash"]:
             raise RuntimeError(about["crash"])
+        if query.nsdb_scope != "all":
+            about = _ignore_partial_read(about)
         about = _ignore_left_out(about, query.excluded_commands)
         if why_no_second_round:
             about["state"] = "unknown" if facts.get(name) is None else "partial"
@@ -415,6 +463,7 @@ class QueryRun:
         self._host = TaskHost.of(action, task_vars)
         self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
         self._outputs: dict[tuple[str, int], Output] = {}
+        self._nsdb_scope = query.nsdb_scope
         self._api_fallback_ids = _api_fallback_command_ids(query)
         commands = [
             nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)
@@ -438,12 +487,22 @@ class QueryRun:
             ran_on_controller = self._collect_on_controller(command)
             if not ran_on_controller:
                 commands.append(command)
-        tries_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        fallback = [command for command in commands if tries_nsdb and command.id in self._api_fallback_ids]
-        collected = self._run([command for command in commands if command not in fallback], round_number=1, params={})
-        if collected.state in COLLECTED and not topology_readers.has_read_nsdb(collected.outputs):
-            self._run(fallback, round_number=1, params={})
+        readers = [command for command in commands if command.id == topology_readers.NSDB_COMMAND]
+        fallback = [command for command in commands if readers and command.id in self._api_fallback_ids]
+        needs_host_id = [] if self._nsdb_scope == "all" else readers
+        collected = self._run([command for command in commands if command not in fallback + needs_host_id], round_number=1, params={})
+        if collected.state in COLLECTED:
+            self._read_own_part(needs_host_id, collected)
+            if not topology_readers.has_read_nsdb(self._outputs.values()):
+                self._run(fallback, round_number=1, params={})
         return collected
+
+    def _read_own_part(self, readers: list[Command], first_round: HostOutput) -> None:
+        """Run the NSDB command, if there is one, for the host whose ID the first call has read."""
+        for reader in readers:
+            host_id = _host_id(self.build_facts(first_round))
+            reads_all = host_id is None and self._nsdb_scope == "own_host_or_all"
+            self._run([reader if reads_all else nsdb_partial_read.restrict_to_host(reader, host_id)], round_number=1, params={})
 
     def collect_second_round(self, params: Mapping[str, Any]) -> None:
         """Run the commands of round 2 that need parameters, if `params` has all that they need."""
@@ -536,6 +595,14 @@ def commands_of(query: InfoQuery) -> set[str]:
     for name in query.subsystems:
         command_ids.update(DECLARED_SUBSYSTEMS[name].commands, EXTRA_COMMANDS.get(name, ()))
     return command_ids - set(query.excluded_commands)
+
+
+def _ignore_partial_read(about: CollectionStatus) -> CollectionStatus:
+    """Return a subsystem's collection status without the gap that a partial read of NSDB leaves on purpose."""
+    gaps = [gap for gap in about["gaps"] if gap["text"] != sources.nsdb.ONLY_A_PART]
+    if gaps == about["gaps"]:
+        return about
+    return {**about, "gaps": gaps, "reason": describe(gaps), "cut": about["cut"] if gaps else []}
 
 
 def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> CollectionStatus:

@@ -8,7 +8,7 @@ The table is only a summary; the module's result has everything.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
 from msgspec import Struct
@@ -16,8 +16,10 @@ from rich.cells import cell_len, set_cell_size
 
 from ..model import duration
 from ..texts.plain import hosts, natural_order, plain, value_text
+from . import info_rows
+from .info_rows import Listing
 
-Result = Mapping[str, Any]
+Result = info_rows.Result
 
 
 class Table(Struct, frozen=True):
@@ -26,10 +28,14 @@ class Table(Struct, frozen=True):
     Attributes:
         rows: Space-separated dotted paths into the result, such as "bgp.routers.peers". Each entry found there becomes a row.
         columns: Space-separated dotted paths of the values to show, within such an entry or one that encloses it.
+        prepare: Adds the values that the columns need to a result.
+        listing: Returns a host's part of a second table, whose rows may be too many to show.
     """
 
     rows: str
     columns: str
+    prepare: Callable[[Result], Result] = dict
+    listing: Callable[[Result], Listing] | None = None
 
 
 _EXPOSURE = Table("matrix", "service public restricted")  # its rows are computed from the matrix
@@ -37,14 +43,30 @@ _MAX_SERVICES = 10
 
 # The layouts by module name. If a module has several, the keys in its result select one.
 TABLES: Mapping[str, Sequence[Table]] = {
-    "bgp_info": [Table("bgp.routers.peers", "namespace address remote_as state uptime_s prefixes_received prefixes_sent")],
+    "bgp_info": [
+        Table(
+            "bgp.routers.peers", "namespace address remote_as state uptime_s prefixes_received prefixes_sent", listing=info_rows.bgp_paths
+        )
+    ],
     "cassandra_info": [Table("cassandra.ring", "running native_answers address up state datacenter rack")],
     "datapath_info": [Table("datapath.ports", "flows lost number name rx_packets tx_packets rx_dropped tx_dropped")],
-    "firewall_info": [Table("firewall.chains firewall.rules firewall.nftables.chains firewall.nftables.rules", "name policy packets text")],
-    "flows_info": [Table("dump", "flows complete packets never_used matched unknown_flows note")],
+    "firewall_info": [
+        Table(
+            "firewall.chains firewall.rules firewall.nftables.chains firewall.nftables.rules",
+            "name policy packets text",
+            prepare=info_rows.with_note_on_no_rules,
+        )
+    ],
+    "flows_info": [Table("dump", "flows complete packets never_used matched unknown_flows note", listing=info_rows.matching_flows)],
     "host_bindings_info": [Table("bindings", "interface port link_exists link_up in_datapath")],
     "nsdb_info": [Table("nsdb.zookeeper nsdb.cassandra", "zookeeper_sessions server result")],
-    "ping_info": [Table("probes.ping probes.ping_full_size", "peer payload_bytes sent received rtt_avg_ms path_mtu error")],
+    "ping_info": [
+        Table(
+            "probes.ping probes.ping_full_size",
+            "peer payload_bytes sent received rtt_avg_ms path_mtu error",
+            prepare=info_rows.with_peer_names,
+        )
+    ],
     "reachability_info": [
         Table("questions.answers", "source to service verdict summary"),
         _EXPOSURE,
@@ -55,7 +77,7 @@ TABLES: Mapping[str, Sequence[Table]] = {
 }
 
 # In any other column, null means that the value is not known.
-_COLUMNS_WHERE_NULL_IS_EMPTY = ("error", "namespace", "note", "policy")
+_COLUMNS_WHERE_NULL_IS_EMPTY = ("error", "namespace", "note", "path_mtu", "policy")
 
 
 def table_for(module: str, result: Result) -> Table | None:
@@ -78,11 +100,28 @@ def render(table: Table, results: Mapping[str, Result]) -> str:
         return "\n".join([*summaries, *_gaps(results)])
     columns = table.columns.split()
     rows = [["queried", *map(_heading, columns)]]
+    notes = []
     for host in natural_order(results):
-        for entry in _entries_or_parent(results[host], table.rows.split(), unknown_cells=dict.fromkeys(columns)):
+        result = table.prepare(results[host])
+        if "instead_of_rows" in result:
+            notes.append(f"{plain(host)}: {result['instead_of_rows']}")
+            continue
+        for entry in _entries_or_parent(result, table.rows.split(), unknown_cells=dict.fromkeys(columns)):
             cells = [_cell(_value(entry, column), column) for column in columns]
             rows.append([plain(host), *cells])
-    return "\n".join([*_aligned(rows), *_gaps(results)])
+    listings = {host: table.listing(results[host]) for host in natural_order(results)} if table.listing else {}
+    return "\n".join([*_aligned(rows if len(rows) > 1 else []), *notes, *_listing_lines(listings), *_gaps(results)])
+
+
+def _listing_lines(listings: Mapping[str, Listing]) -> Iterator[str]:
+    """Yield a blank line and the table of all hosts' listings, and say how many rows each has left out. Yield nothing without rows."""
+    shown = [{"queried": host, **row} for host, listing in listings.items() for row in listing.rows]
+    if shown:
+        yield ""
+        yield from _aligned([list(map(_heading, shown[0])), *([_cell(value, column) for column, value in row.items()] for row in shown)])
+    for host, listing in listings.items():
+        if listing.note:
+            yield f"{plain(host)}: {listing.note}"
 
 
 def _exposure_lines(matrix: Result) -> Iterator[str]:

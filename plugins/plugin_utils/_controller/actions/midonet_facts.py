@@ -7,13 +7,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ....module_utils._host.facts import SUBSYSTEMS, HostFacts
-from ....module_utils._host.subsets import ARGUMENTS, names_subsystems, result, wanted_subsystems
+from msgspec.structs import replace
+
+from ....module_utils._host.facts import SUBSYSTEMS, CollectionStatus, HostFacts
+from ....module_utils._host.subsets import ARGUMENTS, BINDINGS, names_subsystems, result, wanted_subsystems
 from ..run.errors import UserError, internal_error_result
-from ..schema import schema_of
+from ..schema import Schema, schema_of
+from ..texts import sentence
 from .base import BaseAction, InfoAction
-from .info import InfoQuery, host_facts_of, validate_arguments
-from .query import Query
+from .info import QUERIES, InfoQuery, host_facts_of, run_query, validate_arguments, with_reason
+from .query import Query, documented_schema
 
 
 class ActionModule(InfoAction):
@@ -22,7 +25,7 @@ class ActionModule(InfoAction):
     def act(self, arguments: dict[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
         """Return the host's facts or, if the `query` option is set, the value of that JMESPath expression on them."""
         arguments = validate_arguments(self, "midonet_facts", arguments, ARGUMENTS)
-        query = Query(arguments["query"], schema_of(HostFacts)) if arguments["query"] else None
+        query = Query(arguments["query"], schema()) if arguments["query"] else None
         task_result = run_module(self, arguments, task_vars)
         if "unreachable" in task_result:
             return task_result
@@ -36,6 +39,12 @@ class ActionModule(InfoAction):
         if self._task.delegate_to and self._task.delegate_facts:
             task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
         return task_vars.get("ansible_facts", {}).get("midonet")
+
+
+def schema() -> Schema:
+    """Return the JSON Schema of the fact `midonet`."""
+    facts = schema_of(HostFacts)
+    return {**facts, "properties": {**facts["properties"], BINDINGS: documented_schema("host_bindings_info")["properties"][BINDINGS]}}
 
 
 def _merged(earlier: object, gathered: dict[str, Any]) -> dict[str, Any]:
@@ -58,7 +67,29 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     except ValueError as error:
         raise UserError(str(error)) from error
     is_explicit = names_subsystems(arguments["gather_subset"])
-    facts = host_facts_of(action, task_vars, InfoQuery(tuple(subsystems)), {}, is_explicit=is_explicit)
+    own_subsystems = tuple(name for name in subsystems if name != BINDINGS)
+    facts = host_facts_of(action, task_vars, InfoQuery(own_subsystems), {}, is_explicit=is_explicit)
     if isinstance(facts, str):  # why the host could not be queried
         return internal_error_result(facts)
-    return {"ansible_facts": {"midonet": result(facts, subsystems)}}
+    gathered = result(facts, own_subsystems)
+    if BINDINGS in subsystems:
+        found = run_query(action, replace(QUERIES["host_bindings_info"], nsdb_scope="own_host"), {}, task_vars)
+        if "unreachable" in found:
+            return found
+        gathered[BINDINGS], gathered["about"][BINDINGS] = _own_bindings(found)
+    return {"ansible_facts": {"midonet": gathered}}
+
+
+def _own_bindings(found: Mapping[str, Any]) -> tuple[list[dict[str, Any]] | None, CollectionStatus]:
+    """Return the host's bindings in a result of host_bindings_info, and one collection status for them."""
+    statuses: dict[str, CollectionStatus] = found["about"]
+    if found["host_id"] is None:
+        agent = statuses["agent"]
+        return None, {**agent, "state": "unknown", "reason": sentence(t"no host ID was found: {agent['reason']}", t"no host ID was found")}
+    about = statuses["topology"]
+    if found[BINDINGS] is None:
+        return None, {**about, "state": "unknown"}
+    for status in (statuses["links"], statuses["datapath"]):
+        if status["state"] != "known":
+            about = with_reason(about, status["reason"])
+    return found[BINDINGS], about

@@ -235,10 +235,7 @@ class Host:
             api_config = self.api["config"]
             api_servers = api_config["zookeeper_servers"] if api_config else None
             return self.agent_config["zookeeper_servers"] or api_servers or []
-        settings = self.agent["settings"]
-        mn_conf_servers = (settings["cassandra_servers"] or []) if settings and self.is_agent else []
-        # mn-conf reports a loopback address if the servers were never configured.
-        return self.agent_config["cassandra_servers"] or [server for server in mn_conf_servers if not ip.is_loopback(ip.host_of(server))]
+        return self.agent_config["cassandra_servers"] or cassandra_servers_in(self.agent["settings"] if self.is_agent else None)
 
     # --- what is missing, and why
 
@@ -312,6 +309,12 @@ def routed_addresses(host: Host) -> Iterator[str]:
         is_dummy = name in links and links[name]["kind"] == "dummy"
         if name == "lo" or is_dummy:
             yield assigned["address"]
+
+
+def cassandra_servers_in(settings: Mapping[str, Any] | None) -> list[str]:
+    """Return the Cassandra servers in an agent's settings from mn-conf, which reports a loopback address if none was ever configured."""
+    servers = (settings["cassandra_servers"] or []) if settings else []
+    return [server for server in servers if not ip.is_loopback(ip.host_of(server))]
 
 
 def is_host_internal_address(host: Host, address: str, link_name: str) -> bool:

@@ -45,6 +45,15 @@ def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], lis
     return with_shell_prefix(f"nsdb_question='{question}'", command)
 
 
+def restrict_to_host(command: Command, host_id: str | None) -> Command:
+    """Return the NSDB command, restricted to the list of hosts, the tunnel zones, and the bindings of this host if there is one.
+
+    Unlike restrict_to_queries(), this also works up to 2015.06.
+    """
+    # A partial read needs a name, and the reader does not search for this keyword.
+    return with_shell_prefix(f"nsdb_question='{_hex_encode([host_id or 'external'])} +hosts'", command)
+
+
 def _words_for_copies(listed: Mapping[str, Sequence[str]]) -> list[str]:
     """Return the reader's words for the copies of these objects, or for all copies if Neutron has listed all projects or too much."""
     by_kind = {kind: list(filter(UUID.fullmatch, listed.get(name, ()))) for name, kind in _KIND_OF_COPY.items()}

@@ -13,6 +13,7 @@ import pytest
 import yaml
 from ansible_collections.midonet.diagnostics.plugins.action.flows_info import missing_python
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts, subsets
+from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts
@@ -137,9 +138,15 @@ def test_nsdb_info_reads_the_configuration_and_then_connects_to_its_servers(coll
     """The two addresses are the Cassandra servers in the configuration of compute1."""
     run_module("nsdb_info", variables_of("compute1"))
     first, second = collector_calls
-    assert first == CollectorCall(1, ["agent.config", "agent.log", "api.log", "nsdb.sessions"], {})
+    assert first == CollectorCall(1, ["agent.config", "agent.log", "agent.settings", "api.log", "nsdb.sessions"], {})
     assert (second.round, second.command_ids) == (2, ["nsdb.cassandra_connect", "nsdb.zookeeper_connect"])
     assert second.params["cassandra_servers"] == ["172.16.1.16:9042", "172.16.2.17:9042"]
+
+
+@pytest.mark.parametrize(("in_mn_conf", "tested"), [(["172.16.1.16:9042"], ["172.16.1.16:9042"]), (["127.0.0.1:9042"], None)])
+def test_nsdb_info_tests_the_cassandra_servers_of_mn_conf(in_mn_conf, tested):
+    agent = {"config": {"zookeeper_servers": ["zk1:2181"], "cassandra_servers": None}, "settings": {"cassandra_servers": in_mn_conf}}
+    assert info.QUERIES["nsdb_info"].second_round_params({"agent": agent}, {}).get("cassandra_servers") == tested
 
 
 def test_nsdb_info_makes_no_second_call_if_it_knows_no_servers(collector_calls, monkeypatch):
@@ -175,7 +182,7 @@ def test_ping_info_sends_nothing_if_the_route_leads_over_a_link_without_carrier(
 
 
 @pytest.mark.parametrize("arguments", [{"peers": ["gw1; reboot"]}, {"peers": []}, {"peers": ["172.16.2.44"], "source": "-I"}])
-def test_ping_info_accepts_only_addresses(arguments):
+def test_ping_info_refuses_what_is_no_address_and_not_in_the_inventory(arguments):
     with pytest.raises(UserError, match=r"^ping_info: "):
         run_module("ping_info", variables_of("compute1"), **arguments)
 
@@ -329,3 +336,22 @@ def test_the_subset_probes_is_not_gathered_and_refers_to_ping_info():
     assert gather(["probes"], "zk1")["about"]["probes"]["state"] in ("unknown", "not_applicable")
     without_pings = {"about": {"probes": {"state": "unknown", "reason": "underlay.ping was not collected in round 2"}}, "probes": None}
     assert "ping_info" in subsets.result(without_pings, ["probes"])["about"]["probes"]["reason"]
+
+
+def test_the_subset_bindings_is_gathered_only_by_name(collector_calls):
+    assert "bindings" not in gather(["all"], "compute1")
+    assert not any("topology.nsdb" in call.command_ids for call in collector_calls)
+    gathered = gather(["all", "bindings"], "compute1")
+    assert gathered["links"] and "bindings" in gathered
+    assert ["topology.nsdb"] in [call.command_ids for call in collector_calls]
+
+
+def test_a_host_without_an_id_has_no_bindings_among_its_facts():
+    gathered = gather(["bindings"], "api1")
+    assert gathered["bindings"] is None
+    assert gathered["about"]["bindings"]["reason"].startswith("no host ID was found")
+
+
+def test_gather_facts_says_that_the_bindings_need_a_task():
+    with pytest.raises(ValueError, match="in a task"):
+        on_host.facts(["bindings"], 1)

@@ -25,6 +25,7 @@ from .nsdb_v5 import V5Source
 
 COMMAND = "topology.nsdb"
 FILES_COMMAND = "topology.nsdb_files"
+ONLY_A_PART = "only the part of the topology around the chosen VMs was read"
 
 _LOADERS_BY_LAYOUT: dict[str, type[V5Source | LegacySource]] = {"v5": V5Source, "legacy": LegacySource}
 # The flags of MidoNet's ZoomChange, which record what a write changed.
@@ -51,7 +52,7 @@ def read(evidence: Evidence) -> Topology | None:
     if snapshot_info.unread:
         evidence.note_gap(f"{snapshot_info.unread:,} of ZooKeeper's {snapshot_info.nodes:,} nodes were not read")
     if tree.partial_scope:
-        evidence.note_gap("only the part of the topology around the chosen VMs was read")
+        evidence.note_gap(ONLY_A_PART)
     if snapshot_info.unread or tree.partial_scope:
         evidence.incomplete_commands.add(COMMAND)
     return _build_topology(tree, evidence.stdout(COMMAND))
