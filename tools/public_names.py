@@ -41,6 +41,7 @@ def current_names() -> set[str]:
     names = {f"option.{name}" for name in OPTIONS} | {f"threshold.{name}" for name in checks[-1].thresholds}
     names |= {f"check.{check.id}" for check in checks}
     names |= {f"playbook.{path.stem}" for path in root.glob("playbooks/[!_]*.yml")}
+    names |= {f"filter.{path.stem}" for path in root.glob("plugins/filter/*.yml")}
     names |= {f"role.{path.name}" for path in root.glob("roles/[!_]*")}
     names |= {f"alert.{name}" for name in re.findall(r"alert: (\w+)", (root / "docs/examples/monitoring/midonet.rules.yml").read_text())}
     for metric, labels in _METRIC_ROW.findall((root / "docs/tasks/get-alerts.md").read_text()):

@@ -17,7 +17,14 @@ _COMMON_VALUES = re.compile(r"^Common return values are documented .*", re.MULTI
 _TITLE = re.compile(r"^midonet\.diagnostics\.(\w+) (\w+): (.*)", re.MULTILINE)
 # The theme has its own table of contents.
 _CONTENTS = re.compile(r"^\.\. contents::\n(?: +:.*\n)*", re.MULTILINE)
-_HEADINGS = {"module": "Modules", "role": "Roles", "inventory": "Inventory plugin", "callback": "Callbacks", "internal": "Internal modules"}
+_HEADINGS = {
+    "module": "Modules",
+    "filter": "Filters",
+    "role": "Roles",
+    "inventory": "Inventory plugin",
+    "callback": "Callbacks",
+    "internal": "Internal modules",
+}
 
 
 def write(folder: Path) -> None:

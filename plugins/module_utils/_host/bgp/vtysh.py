@@ -40,7 +40,7 @@ ERROR = re.compile(
     r"%|View/Vrf |Exiting: \w+ is not running|failed to connect|vtysh:|Can't open|.*[Cc]onnection refused|.*daemon is not ready"
     r"|.*command not found|.*[Nn]o such file or directory|.*[Pp]ermission denied|Error"
 )
-_NO_NEIGHBOUR = re.compile(r"%?\s*No (?:\S+ ){0,3}neighbors? (?:is|are|found|configured).*|% No matching neighbor", re.IGNORECASE)
+NO_NEIGHBOUR = re.compile(r"%?\s*No (?:\S+ ){0,3}neighbors? (?:is|are|found|configured).*|% No matching neighbor", re.IGNORECASE)
 _ROUTER_IDENTITY = re.compile(r"BGP router identifier (\S+), local AS number ([0-9.]{1,12})(.*)")
 _FAMILY = re.compile(r"((?:IPv[46]|L2VPN|VPNv[46]|Link-State)\b[\w ]*?) Summary(?: \(.*\))?:?")
 _FRR_ONLY = re.compile(r"BGP table version [0-9]+|.* vrf-id -?[0-9]+.*|Displayed neighbors [0-9]+")
@@ -179,7 +179,7 @@ class _TableReader:
         elif identity := _ROUTER_IDENTITY.fullmatch(text):
             self._read_identity(*identity.groups())
         else:
-            return _NO_NEIGHBOUR.fullmatch(text) is not None
+            return NO_NEIGHBOUR.fullmatch(text) is not None
         return True
 
     def _read_identity(self, router_id: str, local_as: str, rest: str) -> None:

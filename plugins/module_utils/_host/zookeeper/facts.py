@@ -107,7 +107,7 @@ def build(evidence: Evidence) -> Zookeeper:
     replies = [reply for reply in (isro, srvr, mntr) if reply]
     second_status = evidence.read_second_sample(_SRVR, four_letter_words.parse_srvr, accept=(0, 1))
     srvr_failure = None if replies or ruok else no_response_reasons.get(_SRVR, daemons.no_response_reason(evidence, _SRVR))
-    status = _merge_replies(replies)
+    status = merge_replies(replies)
     if ruok or status["mode"]:
         # A server that responds is running, whatever its process is called.
         running = True
@@ -117,7 +117,7 @@ def build(evidence: Evidence) -> Zookeeper:
         no_response_reasons = {}
         srvr_failure = None
         evidence.note_gap("ZooKeeper accepts only TLS connections, so it could not be queried")
-    status["serving"] = _is_serving(status["mode"], replies, no_response_reasons)
+    status["serving"] = is_serving(status["mode"], replies, no_response_reasons)
     log = log_summary.build(evidence, _LOG)
 
     connections = evidence.read_if_present(_CONS, four_letter_words.parse_zookeeper_cons) or []
@@ -132,7 +132,7 @@ def build(evidence: Evidence) -> Zookeeper:
         ruok=ruok or no_response_reasons.get(_RUOK),
         probe_failure=daemons.describe_no_response(srvr_failure, running),
         later_mode=second_status["mode"] if second_status else None,
-        clients=_clients(connections),
+        clients=clients_of(connections),
         current_latency_ms=latency.estimate(timed_request_ms, connections, srvr, second_status),
         limits=evidence.read_if_present(_CONF, four_letter_words.parse_conf),
         autopurge=purge.effect_of(config["purge_interval"], status["version"]) if config else None,
@@ -251,7 +251,7 @@ def _read_reply(evidence: Evidence, command_id: str, parse: Parser[T]) -> T | No
     return evidence.read_optional(command_id, parse, accept=(0, 1))
 
 
-def _merge_replies(replies: list[Status]) -> Status:
+def merge_replies(replies: list[Status]) -> Status:
     """Merge the replies to several four-letter words, taking each field from the first reply that has it."""
     status: Status = {**blank(Status), "latency_ms": blank(Latency)}
     for reply in reversed(replies):
@@ -260,7 +260,7 @@ def _merge_replies(replies: list[Status]) -> Status:
     return status
 
 
-def _is_serving(mode: str | None, replies: list[Status], no_response_reasons: Mapping[str, daemons.NoResponse]) -> bool | None:
+def is_serving(mode: str | None, replies: list[Status], no_response_reasons: Mapping[str, daemons.NoResponse]) -> bool | None:
     """Return whether the server accepts reads and writes, in a quorum or standalone, or None if that is unknown.
 
     Args:
@@ -269,7 +269,7 @@ def _is_serving(mode: str | None, replies: list[Status], no_response_reasons: Ma
         no_response_reasons: The reason for each status command that got no response, by command ID.
     """
     # The commands are sent one after another, so their replies can differ. One "not serving" outweighs the rest.
-    if mode == "read-only" or any(reply["serving"] is False for reply in replies):
+    if mode == "read-only" or any(reply["serving"] is False or reply["read_only"] for reply in replies):
         return False
     if mode in _SERVING_MODES or any(reply["read_only"] is False for reply in replies):
         return True
@@ -292,7 +292,7 @@ def _samples(first: Status | None, second: Status | None, seconds: float | None)
     return samples
 
 
-def _clients(connections: list[Connection]) -> list[Client] | None:
+def clients_of(connections: list[Connection]) -> list[Client] | None:
     """Summarise the connections by client address, leaving out those without a session, such as four-letter-word queries.
 
     A real reply to cons includes our own connection, so an empty list means that the clients are unknown, and gives None.
