@@ -12,7 +12,7 @@ from pathlib import Path
 
 from sphinx.cmd.build import build_main
 
-from . import ansible_pages, checks, guides, reference
+from . import ansible_pages, checks, guide_steps, guides, reference
 
 
 def write_sources(source: Path) -> None:
@@ -24,7 +24,7 @@ def write_sources(source: Path) -> None:
         "reference/checks.md": checks.index(),
         "reference/diagnosis.md": reference.diagnosis(),
         "reference/fleet-facts.md": reference.fleet_facts(),
-        "reference/guide.md": checks.guide_steps(),
+        "reference/guide.md": guide_steps.index(),
         "reference/modules.md": ansible_pages.index(source / "reference/ansible"),
         "reference/playbooks.md": reference.playbooks(),
     }

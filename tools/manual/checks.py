@@ -1,9 +1,8 @@
-"""The reference of checks, and the steps of MidoNet's Troubleshooting Guide that they cover."""
+"""The reference of checks."""
 
 from __future__ import annotations
 
 import re
-from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache
 from itertools import groupby
@@ -16,7 +15,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.layers import ROLES
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.checks import Check
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.list_checks import screen
-from generate_role_docs import Role, load_role, load_yaml
+from generate_role_docs import Role, load_role
 from generated import ROOT
 
 from .markup import menu, table
@@ -33,7 +32,7 @@ def index() -> Iterator[str]:
     yield "Roles: " + ", ".join(f"[{role.name}](checks/{role.name}.md)" for role in roles())
     for role in roles():
         rows = [
-            (f'<span id="{check.id}"></span>{_link(check.id)}', screen.severity(check), _to_markdown(check.assertion))
+            (f'<span id="{check.id}"></span>{link(check.id)}', screen.severity(check), _to_markdown(check.assertion))
             for check in _checks_of(role)
         ]
         yield f"## Role {role.name}"
@@ -91,7 +90,7 @@ def _details(check: Check) -> Iterator[str]:
             yield f"- **Fix {number} applies if** `{fix.condition}`"
     effects = {edge.effect for edge in collection_edges() if edge.cause == check.id}
     if effects:
-        yield "- **Can explain** " + ", ".join(map(_link, sorted(effects)))
+        yield "- **Can explain** " + ", ".join(map(link, sorted(effects)))
 
 
 def _to_markdown(text: str) -> str:
@@ -101,32 +100,6 @@ def _to_markdown(text: str) -> str:
     return "`".join(pieces)
 
 
-def _link(check_id: str) -> str:
+def link(check_id: str) -> str:
+    """Return a link to a check's section."""
     return f"{{ref}}`check-{check_id}`"
-
-
-def guide_steps() -> Iterator[str]:
-    """Yield a table for each part of the guide. Exit if a step is not covered, or a check names an unknown step."""
-    links = _links_by_step()
-    for part, steps in load_yaml(Path(__file__).with_name("guide_steps.yml")).items():
-        rows = []
-        for number, step in steps.items():
-            covered_by = links.pop(number, [])
-            if "also" in step:
-                covered_by.append(step["also"])
-            if not covered_by:
-                raise SystemExit(f"nothing covers step {number} of the guide")
-            rows.append((number, step["step"], ", ".join(covered_by)))
-        yield f"## {part}"
-        yield table(("number", "step", "covered by"), rows)
-    if links:
-        raise SystemExit(f"checks name steps that the guide lacks: {dict(links)}")
-
-
-def _links_by_step() -> dict[str, list[str]]:
-    links = defaultdict(list)
-    for role in roles():
-        for check in role.checks:
-            for number in check.get("guide", ()):
-                links[number].append(_link(check["id"]))
-    return links
