@@ -20,7 +20,7 @@ from ...diagnosis.entries import FindingKey, cause_titles, certainty_of, entry_k
 from ...diagnosis.gaps import unmet_requirements
 from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
-from ...record.diagnosis import ConnectionChanges, Diagnosis
+from ...record.diagnosis import CauseEntry, ConnectionChanges, Diagnosis
 from ...texts.plain import natural
 from ...texts.terms import FUNCTION_NAMES, FUNCTION_STATE_NAMES
 
@@ -353,7 +353,7 @@ def _has_become_warning(change: Mapping[str, Any]) -> bool:
     return "warn" in statuses and "fail" not in statuses
 
 
-def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
+def _cause_change(cause: CauseEntry, pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
     """Build a cause's entry in comparison.json.
 
     "known" is true if one of its findings is also a problem in the other record, and "checked" if that record checked all of them.
