@@ -9,9 +9,9 @@ from typing import Any
 
 from ansible.plugins.action.normal import ActionModule as OrdinaryModule
 
-from ..plugin_utils._controller.actions.requirements import missing_packages, refusal
+from ..plugin_utils._controller.actions.requirements import missing_requirements, refusal
 
-if not missing_packages():
+if not missing_requirements():
     from ..plugin_utils._controller.actions import dry_run
     from ..plugin_utils._controller.actions.query import Query, documented_schema
     from ..plugin_utils._controller.run.errors import UserError
@@ -32,7 +32,7 @@ class ActionModule(OrdinaryModule):  # type: ignore[misc]  # Ansible has no type
         The task fails in a dry run, if the query is invalid, or if the controller lacks a required package. If the host has no usable
         Python, Ansible's error is replaced with advice on how to read the flows without it.
         """
-        if missing_packages():
+        if missing_requirements():
             return refusal()
         arguments = dict(self._task.args)
         expression = arguments.pop("query", None)

@@ -31,10 +31,10 @@ import os
 from pathlib import Path
 from typing import Any
 
-from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.actions.requirements import exit_if_requirements_are_missing, missing_requirements
 from . import quiet
 
-if not missing_packages():
+if not missing_requirements():
     from ..plugin_utils._controller.actions.current_run import before_analysis, before_exit, keep_result, load_outcome
     from ..plugin_utils._controller.run.errors import UserError
     from ..plugin_utils._controller.run.outcome import RunOutcome
@@ -56,9 +56,9 @@ class CallbackModule(quiet.CallbackModule):
         self._has_failed_verdict = False
         self._last_error = ""
         self._module_results: dict[str, Any] = {}  # of an ad hoc command, by host
-        if missing_packages():
-            self._write(_document(missing_packages()))
-            exit_if_packages_are_missing()
+        if missing_requirements():
+            self._write(_document(missing_requirements()))
+            exit_if_requirements_are_missing()
         atexit.register(self._print_document)  # after some errors, Ansible calls no further method of a callback
         before_exit.append(self._print_interruption)
         before_analysis.append(lambda: os.dup2(self._document_fd, _STDOUT))  # the analysis prints the document

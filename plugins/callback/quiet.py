@@ -32,9 +32,9 @@ from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import callback_loader
 
 from ..plugin_utils._controller.actions.internals.bytecode import cached_bytecode
-from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.actions.requirements import exit_if_requirements_are_missing, missing_requirements
 
-if not missing_packages():
+if not missing_requirements():
     with cached_bytecode():
         from ..plugin_utils._controller.actions import display as terminal
         from ..plugin_utils._controller.actions import info_tables
@@ -67,7 +67,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     CALLBACK_NAME = "midonet.diagnostics.quiet"
 
     def __init__(self) -> None:
-        exit_if_packages_are_missing()
+        exit_if_requirements_are_missing()
         super().__init__()
         terminal.guard_output()
         terminal.detect_terminal()  # the callback json sends the screen to stderr

@@ -24,7 +24,7 @@ from typing import Any
 
 from ansible.plugins.callback import CallbackBase
 
-from ..plugin_utils._controller.actions.requirements import missing_packages
+from ..plugin_utils._controller.actions.requirements import missing_requirements
 
 
 class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no types
@@ -41,7 +41,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
 
     def v2_runner_on_ok(self, result: Any) -> None:
         """Remember the path of the diagnosis text when the `plan` action returns it."""
-        if missing_packages():  # older releases of ansible-core pass another kind of result
+        if missing_requirements():  # older releases of ansible-core pass another kind of result
             return
         data = result.result
         if str(result.task.action).endswith(".plan") and data.get("screen"):

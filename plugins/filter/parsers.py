@@ -9,9 +9,9 @@ from typing import Any
 
 from ansible.errors import AnsibleFilterError
 
-from ..plugin_utils._controller.actions.requirements import missing_packages
+from ..plugin_utils._controller.actions.requirements import missing_requirements
 
-if not missing_packages():
+if not missing_requirements():
     from ..plugin_utils._controller.filters import parsers
     from ..plugin_utils._controller.run.errors import UserError
 
@@ -28,8 +28,8 @@ class FilterModule:
 
 def _filter(name: str) -> Callable[..., Any]:
     def parse(text: object, *arguments: Any, **options: Any) -> Any:
-        if missing_packages():
-            raise AnsibleFilterError(missing_packages())
+        if missing_requirements():
+            raise AnsibleFilterError(missing_requirements())
         try:
             return getattr(parsers, name)(text, *arguments, **options)
         except UserError as error:

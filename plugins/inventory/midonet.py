@@ -106,9 +106,9 @@ from ansible.utils.display import Display
 
 from ..plugin_utils._controller import RUN_FAILED
 from ..plugin_utils._controller.actions.internals.bytecode import cached_bytecode
-from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.actions.requirements import exit_if_requirements_are_missing, missing_requirements
 
-if not missing_packages():
+if not missing_requirements():
     with cached_bytecode():
         from ..plugin_utils._controller.actions.api_access import open_api
         from ..plugin_utils._controller.actions.current_run import choose_cloud, forget_latest, save_inventory_error
@@ -135,7 +135,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):  # type: i
             AnsibleParserError: The hosts cannot be obtained.
             SystemExit: The same, if Ansible is configured to treat an unparsed inventory as fatal.
         """
-        exit_if_packages_are_missing()
+        exit_if_requirements_are_missing()
         super().parse(inventory, loader, path, cache)
         written = self._read_config_data(path)
         if reason := misread_secret(written):

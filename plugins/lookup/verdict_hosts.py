@@ -34,9 +34,9 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
-from ..plugin_utils._controller.actions.requirements import exit_if_packages_are_missing, missing_packages
+from ..plugin_utils._controller.actions.requirements import exit_if_requirements_are_missing, missing_requirements
 
-if not missing_packages():
+if not missing_requirements():
     from ..plugin_utils._controller.actions.current_run import forget_latest, load_deferred, load_outcome
     from ..plugin_utils._controller.actions.host_patterns import is_plain, pattern_of
     from ..plugin_utils._controller.actions.internals import context
@@ -51,7 +51,7 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
 
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
         """Return the host pattern. Raises AnsibleError if the operator has asked for a verdict and no run has begun."""
-        exit_if_packages_are_missing()
+        exit_if_requirements_are_missing()
         self.set_options(direct=kwargs)
         deferred = load_deferred() if self.get_option("deferred") else None
         try:

@@ -112,7 +112,7 @@ import importlib, platform, sys
 platform.python_version = lambda: "3.9.2"
 for name in {names}:
     importlib.import_module("ansible_collections.midonet.diagnostics.plugins." + name)
-print(sys.modules["ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.requirements"].missing_packages())
+print(sys.modules["ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.requirements"].missing_requirements())
 print(*(module.__file__ for name, module in sys.modules.items() if ".plugins." in name and "midonet" in name), sep="\\n")
 """
     ended = subprocess.run([sys.executable, "-c", program], cwd=ROOT / ".build", capture_output=True, text=True, check=True)

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 
 from tests.support import ROOT
 from tests.support.records import unpack
-from tests.support.runs.replays import BROKEN_FLEET, HEALTHY_FLEET, demo_replaying, replay
+from tests.support.runs.replays import BROKEN_FLEET, HEALTHY_FLEET, HEALTHY_RECORD, demo_replaying, replay
 from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_ERROR, EXIT_FAILED, EXIT_OK
 from tests.support.scenarios.runner import write_record
 from tests.support.scenarios.schema import load_all
@@ -60,11 +60,9 @@ def test_every_host_of_a_healthy_cloud_is_sound(in_process):
 
 
 def test_the_sender_of_a_broken_tunnel_is_not_at_fault(in_process):
-    record = replay(in_process, "udp-6677-dropped")
+    replay(in_process, "udp-6677-dropped")
     in_process.guard("layers", "compute1", "-i", "fleet.yml")
-    [blamed] = hosts_by_state(in_process)["at_fault"]
-    [cause] = in_process.variables["midonet_verdict"]["causes"]
-    assert cause["title"].startswith(f"{blamed}: the firewall drops") and len(record.hosts_in("compute", "gateway")) > 1
+    assert hosts_by_state(in_process) == {"sound": ["compute1", "gw1", "nsdb1"], "at_fault": ["compute2"]}
 
 
 @pytest.mark.parametrize(
@@ -96,6 +94,15 @@ def test_a_host_on_which_a_check_could_not_look_is_not_sound(in_process):
     replay(in_process, write_record(load_all()["blind-checks/firewall-listing-is-refused"], in_process.path / "cloud").path)
     in_process.guard("underlay", "compute1", "-i", "fleet.yml")
     assert "compute1" in hosts_by_state(in_process)["not_checked"]
+
+
+@pytest.mark.parametrize("fleet", ["demo-healthy", HEALTHY_RECORD])
+def test_a_role_never_calls_the_cloud_healthy_nor_blames_a_limit(in_process, fleet):
+    replay(in_process, fleet)
+    in_process.guard("layers", "compute1", "-i", "fleet.yml")
+    verdict = in_process.variables["midonet_verdict"]
+    assert (verdict["outcome"], verdict["hosts"]["compute1"]["state"]) == ("partial", "sound")
+    assert "--limit" not in verdict["summary"]
 
 
 def test_a_role_that_cannot_run_replaces_the_verdict(in_process):
@@ -167,8 +174,8 @@ def test_a_failed_smoke_reads_well_marks_its_hosts_and_stops_the_deployment(ansi
 
     assert (ended.code, failed_in_recap(ended)) == (EXIT_FAILED, ["gw1", "lost", "silent"]), ended.output
     assert "went on" not in ended.output
-    assert re.search(r"PLAY \[Underlay: gw1 at fault; 1 failed", ended.output)
-    assert ended.output.count("eth1 is administratively down") == 1
+    assert re.search(r"PLAY \[Underlay: gw1 at fault; 2 failed", ended.output)
+    assert ended.output.partition("PLAY [Diagnosis]")[2].count("eth1 is administratively down") == 1
 
 
 def test_a_deferred_failure_outlasts_a_later_run_and_names_stay_text(ansible):
@@ -179,6 +186,7 @@ def test_a_deferred_failure_outlasts_a_later_run_and_names_stay_text(ansible):
     plays = [
         {**SMOKE, "vars": {"midonet_defer_failure": True}},
         printing("{{ inventory_hostname }} is {{ midonet_host_verdict.state }}: {{ midonet_host_verdict.reason }}."),
+        printing("{{ midonet_verdict.causes[1].remedy }}", hosts="gw1"),
         printing("{{ hostvars.gw1.midonet_host_verdict.state }}, with {{ midonet_verdict.outcome }}", hosts="localhost"),
         printing("localhost is {{ midonet_host_verdict.state }}", hosts="localhost"),
         {**printing("then {{ midonet_verdict.outcome }}", hosts="zookeeper"), "roles": [role]},
@@ -190,7 +198,7 @@ def test_a_deferred_failure_outlasts_a_later_run_and_names_stay_text(ansible):
     assert (ended.code, failed_in_recap(ended)) == (EXIT_FAILED, ["gw1"]), ended.output
     for expected in ("gw1 is at_fault: ", "at_fault, with faults", "localhost is not_checked", "then partial"):
         assert expected in ended.output
-    assert re.search(r"compute1 is affected: .*\{\{7\*7\}\}", ended.output), ended.output
+    assert re.search(r'"msg": "Run .*\{\{7\*7\}\}', ended.output), ended.output
     assert "went on" not in ended.output
 
 

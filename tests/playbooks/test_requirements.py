@@ -64,7 +64,7 @@ def test_missing_packages_are_named_in_one_line_with_the_command_that_installs_t
 
 def test_a_package_that_is_too_old_counts_as_missing(monkeypatch):
     monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.10.1" if name == "netaddr" else "100.0rc1")
-    assert " needs netaddr>=1.3 on the controller. Run: " in requirements.missing_packages.__wrapped__()
+    assert " needs netaddr>=1.3 on the controller. Run: " in requirements.missing_requirements.__wrapped__()
 
 
 PIP = "'/my env/python' -m pip install -r /"
@@ -94,7 +94,7 @@ def test_the_install_command_suits_the_kind_of_python_environment(monkeypatch, t
     monkeypatch.setattr(requirements, "sysconfig", SimpleNamespace(get_path={"stdlib": prefix}.get))
     monkeypatch.setattr(requirements, "find_spec", {"pip": has_pip}.get)
     monkeypatch.setattr(requirements.metadata, "version", lambda name: "0.1" if name == "oxidd" else "100")
-    assert f"Run: {command}" in requirements.missing_packages.__wrapped__()
+    assert f"Run: {command}" in requirements.missing_requirements.__wrapped__()
 
 
 def test_every_package_is_locked():

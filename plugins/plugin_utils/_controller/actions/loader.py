@@ -14,7 +14,7 @@ from typing import Any
 from ansible.plugins.action import ActionBase
 
 from .internals.bytecode import cached_bytecode
-from .requirements import missing_packages, refusal
+from .requirements import missing_requirements, refusal
 
 _PACKAGE = __name__.rpartition(".")[0]
 
@@ -36,7 +36,7 @@ def load_action(name: str, **attributes: Any) -> type:
     Args:
         attributes: Class attributes to set on the returned class.
     """
-    if missing_packages():
+    if missing_requirements():
         return type("ActionModule", (RefusingAction,), {})
     with cached_bytecode():
         from ..analysis.gc_tuning import without_garbage_collection  # noqa: PLC0415 (needs the requirements)

@@ -3,7 +3,7 @@
 """Check the controller's Python, ansible-core and packages.
 
 Ansible imports a plugin even to show its documentation, so the import must work without them. A plugin therefore imports the rest of this
-package only if missing_packages() is empty, and no other code has to expect an ImportError or a SyntaxError. The plugins and this file
+package only if missing_requirements() is empty, and no other code has to expect an ImportError or a SyntaxError. The plugins and this file
 are written for Python 3.9.
 """
 
@@ -32,7 +32,7 @@ _NEW_VENV = "~/.venvs/midonet"
 
 
 @cache
-def missing_packages() -> str:
+def missing_requirements() -> str:
     """Return one line that names what is missing or too old, and the command that installs it; empty if all requirements are met."""
     python_version = platform.python_version()
     if _parse_version(python_version) < _parse_version(_PYTHON) or _parse_version(ansible_version) < _parse_version(_ANSIBLE_CORE):
@@ -49,16 +49,16 @@ def missing_packages() -> str:
 
 def refusal() -> dict[str, object]:
     """Return the result of a task that cannot run on this controller. It gives exit code 4."""
-    return {"changed": False, "unreachable": True, "msg": missing_packages(), "midonet_error": "refused"}
+    return {"changed": False, "unreachable": True, "msg": missing_requirements(), "midonet_error": "refused"}
 
 
-def exit_if_packages_are_missing() -> None:
+def exit_if_requirements_are_missing() -> None:
     """Print what the controller lacks, if anything, and exit Ansible with code 4.
 
     This is for plugins that have no task to fail.
     """
-    if missing_packages():
-        Display().display(missing_packages(), stderr=True)
+    if missing_requirements():
+        Display().display(missing_requirements(), stderr=True)
         raise SystemExit(RUN_FAILED)
 
 

@@ -24,7 +24,8 @@ def scope_of(run: Run, skipped_commands: Iterable[str] = ()) -> Scope:
         skipped_commands: The result of commands_left_out(), once the run has collected.
     """
     layers = evaluated_layers(run, run.connectivity)
-    has_all_layers = layers == evaluated_layers(Criteria(), run.connectivity)
+    # A role neither probes the paths of a fabric nor compares the inventory with NSDB, so it never covers the whole cloud.
+    has_all_layers = layers == evaluated_layers(Criteria(), run.connectivity) and not run.playbook.is_role
     return Scope(
         layers=[] if has_all_layers else layers or run.roles,
         checks=run.options.checks,

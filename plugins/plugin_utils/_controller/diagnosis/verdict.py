@@ -120,13 +120,15 @@ def describe_scope(run: Run, scope: Scope) -> str:
         commands = ", ".join(skipped[:_MAX_SKIPPED_COMMANDS])
         parts.append(sentence(t"without {commands} and {len(skipped[_MAX_SKIPPED_COMMANDS:])} more", t"without {commands}"))
     if scope["hosts_left_out"]:
-        # A playbook that answers one question, such as a trace, picks its own hosts. Otherwise the operator limited them.
-        parts.append(
-            sentence(t"{scope['hosts_left_out']:host} not queried by trace or locate")
-            if run.playbook.vm_options
-            else sentence(t"{scope['hosts_left_out']:host} left out by --limit")
-        )
+        parts.append(sentence(t"{scope['hosts_left_out']:host} {_why_left_out(run)}"))
     return "; ".join(parts)
+
+
+def _why_left_out(run: Run) -> str:
+    """Return why a run lacks hosts. Roles, and playbooks that answer one question, pick their own. Otherwise the operator limited them."""
+    if run.playbook.is_role:
+        return "not read by the role"
+    return "not queried by trace or locate" if run.playbook.vm_options else "left out by --limit"
 
 
 def describe_evidence(diagnosis: Diagnosis) -> str:
