@@ -11,7 +11,7 @@
   tasks:
     - name: Run it with Ansible's default callback, and save its output and exit code
       ansible.builtin.shell:
-        cmd: rm -rf records; ansible-playbook "$EXAMPLE" -i "$INVENTORY" >output.txt 2>&1; echo $? >exit_code.txt
+        cmd: rm -rf records; ansible-playbook "$EXAMPLE" -i "$INVENTORY" -e midonet_wait=0 >output.txt 2>&1; echo $? >exit_code.txt
         chdir: "{{ directory }}"
       environment:
         EXAMPLE: "{{ project }}/docs/examples/{{ lookup('ansible.builtin.env', 'MOLECULE_SCENARIO_NAME') }}.yml"

@@ -7,5 +7,5 @@
     - midonet.diagnostics.layers
   tasks:
     - name: Move its VMs away
-      ansible.builtin.debug: {msg: "draining {{ inventory_hostname }}: {{ midonet_host_verdict.reason }}"}
+      ansible.builtin.debug: {msg: "draining {{ inventory_hostname }}, because of: {{ midonet_host_verdict.reason }}"}
       when: midonet_host_verdict.state == 'at_fault'

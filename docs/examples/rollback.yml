@@ -8,7 +8,7 @@
 
 - name: Check the cloud, and go on even if that fails
   ansible.builtin.import_playbook: midonet.diagnostics.smoke
-  vars: {midonet_defer_failure: true}
+  vars: {midonet_defer_failure: true, midonet_wait: 120}
 
 - name: Roll back
   hosts: compute:gateway

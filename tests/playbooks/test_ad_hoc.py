@@ -102,7 +102,7 @@ def test_the_examples_of_flows_info_run_to_their_end(ansible: AnsibleRunner) -> 
 
 
 def test_every_example_playbook_is_linked_and_has_a_test_below() -> None:
-    playbooks = sorted(path.name for path in EXAMPLES.glob("*.yml"))
+    playbooks = sorted(path.name for path in EXAMPLES.glob("*.yml") if not (ROOT / "molecule" / path.stem).exists())
     assert playbooks == ["bgp_not_established.yml", "facts.yml", "small_mtu.yml", "zookeeper_leader.yml"]
     assert all(f"(../examples/{name})" in PAGE for name in playbooks)
 

@@ -93,9 +93,8 @@ def test_collecting_code_that_cannot_be_imported_still_leaves_a_report(ansible: 
     assert ansible.last_diagnosis()["verdict"]["tool_failed"] is True
 
 
-@pytest.mark.parametrize("function", ["act", AT_IMPORT], ids=["when it runs", "at import"])
-def test_a_crash_in_a_layers_task_leaves_a_report_and_a_traceback(ansible: AnsibleRunner, plant_crash: PlantCrash, function) -> None:
-    plant_crash(f"{CONTROLLER}/actions/check.py", function)
+def test_a_crash_in_a_layers_result_leaves_a_report_and_a_traceback(ansible: AnsibleRunner, plant_crash: PlantCrash) -> None:
+    plant_crash(f"{CONTROLLER}/playbooks/roles/stages.py", "_result_of_layer")
     assert_internal_error(ansible.playbook("smoke", *ONE_HOST_AND_LAYER))
     assert ansible.last_diagnosis()["verdict"]["tool_failed"] is True
     assert "Traceback" in (ansible.records()[0] / "errors.log").read_text()

@@ -45,7 +45,7 @@ class CallbackModule(CallbackBase):
         print(f"patched after {result.task.name}: {sum(map(is_ours, things))}")
 """
 
-# Prints a secret, and hangs in the collector's second call.
+# Refuses the host "nobody". For any other, it prints the collector's output without its end, then a secret, and hangs.
 FAKE_SSH = """#!/bin/sh
 for last; do :; done
 case $* in *nobody*) echo 'Permission denied (publickey).' >&2; exit 255 ;; esac
@@ -92,10 +92,11 @@ def test_the_real_ssh_plugin_yields_its_error_and_the_output_of_a_hung_call_but_
     ansible.write("ssh", FAKE_SSH)
     (ansible.path / "ssh").chmod(0o755)
     ansible.write("hosts.ini", f"[zookeeper]\nhung\nnobody\n[all:vars]\nansible_ssh_executable={ansible.path}/ssh\n")
-    ended = ansible.playbook("gather", "-i", "hosts.ini", "-vvv", "-e", "midonet_host_deadline=1")
+    module = ("-m", "midonet.diagnostics.midonet_facts", "-a", "gather_subset=links")
+    ended = ansible.run("ansible", "all", "-i", "hosts.ini", *module, "-vvv", "-e", "midonet_host_deadline=1")
     assert "Tweety7Q" not in ended.output
     assert "Permission denied (publickey)" in ended.output
-    assert "before the output had arrived" in "".join(file.read_text() for file in ansible.records()[0].glob("hosts/hung/*"))
+    assert '"name": "lo"' in ended.output
 
 
 def test_our_import_hook_comes_before_ansibles_loader():

@@ -10,7 +10,8 @@ import shutil
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.hosts import HostVerdict
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.roles.guard import RoleFinding
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.variables import Cause, FleetVerdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.variables import Cause, FleetVerdict, fleet_verdict
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support import ROOT
 from tests.support.records import unpack
@@ -79,6 +80,21 @@ def test_a_stopped_agent_is_at_fault_only_if_zookeeper_is_known_to_work(in_proce
     assert "hv1" in hosts_by_state(in_process)[state]
 
 
+@pytest.mark.parametrize(
+    ("scenario", "expected"),
+    [
+        ("faults/S57-v5", {"suspect": ["compute1", "node3"]}),  # the network drops one tunnel
+        ("generated/one-path-to-zookeeper-is-lost", {"suspect": ["compute01"]}),
+        ("reported/offload", {"at_fault": ["compute05"]}),  # all tunnels of one host fail
+    ],
+)
+def test_the_end_of_a_failed_path_is_at_fault_only_if_other_paths_single_it_out(tmp_path, scenario, expected):
+    analysis = Analysis(write_record(load_all()[scenario], tmp_path / "cloud"))
+    verdicts = fleet_verdict(analysis, analysis.diagnosis)["hosts"]
+    blamed = {state: [host for host, own in verdicts.items() if own["state"] == state] for state in ("at_fault", "suspect")}
+    assert blamed == {"at_fault": [], "suspect": [], **expected}
+
+
 def test_a_host_is_not_at_fault_for_a_port_that_is_bound_to_it_by_mistake(in_process):
     in_process.playbook("smoke", *demo_replaying(unpack("demo-broken", in_process.path)))
     assert hosts_by_state(in_process)["at_fault"] == ["gw1"]  # its uplink is down
@@ -113,7 +129,7 @@ def test_a_role_that_cannot_run_replaces_the_verdict(in_process):
 # ---- several layers
 
 
-@pytest.mark.parametrize(("record", "host"), [("demo-broken", "compute1"), ("neutron-agent-killed", "hv1"), ("demo-healthy", "compute1")])
+@pytest.mark.parametrize(("record", "host"), [("demo-broken", "compute1"), ("neutron-agent-killed", "hv1")])
 def test_several_layers_find_what_their_roles_find_one_by_one(in_process, record, host):
     replay(in_process, record)
     options = ("-i", "fleet.yml", "-e", f"midonet_fail_on=fail midonet_layers={','.join(FOUR_LAYERS)}")

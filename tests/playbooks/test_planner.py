@@ -187,7 +187,7 @@ def test_a_run_may_have_more_steps_than_there_are_plays(ansible):
     with started(ansible, "smoke", WAITS_12_TIMES, options=("-vv", "--tags", "midonet_underlay", "-e", "midonet_wait=7200")) as process:
         output = output_of(process)
     assert process.returncode == EXIT_FAILED and THEIR_FAULT in output.partition("Diagnosis")[2], output
-    jobs_run = {host: output.count(f"ok: {host}: Run the host's job") for host in ("compute1", "compute2")}
+    jobs_run = {host: output.count(f"ok: {host}: Collect from the hosts") for host in ("compute1", "compute2")}
     assert jobs_run == {"compute1": 15, "compute2": 3}, output
 
 
@@ -224,14 +224,14 @@ def test_a_role_that_a_condition_skips_on_the_first_host_does_not_pass(ansible):
         [{"hosts": "zookeeper", "roles": ["midonet.diagnostics.cassandra", guard]}], *BROKEN_FLEET, **DEFAULT_CALLBACK
     )
     assert ended.code == EXIT_FAILED and "not with `when`" in ended.output, ended.output
-    assert "Run the host's job" in ended.output, "the first role has run"
+    assert "Collect from the hosts" in ended.output, "the first role has run"
 
 
 def test_roles_refuse_the_strategy_free_before_they_collect(ansible):
     roles = ["midonet.diagnostics.cassandra", {"role": "midonet.diagnostics.zookeeper", "zookeeper_fail_on": "fail"}]
     ended = ansible.own_playbook([{"hosts": "zookeeper", "strategy": "free", "roles": roles}], *BROKEN_FLEET, **DEFAULT_CALLBACK)
     assert ended.code == EXIT_FAILED and "strategy: linear" in ended.output, ended.output
-    assert "Run the host's job" not in ended.output
+    assert "Collect from the hosts" not in ended.output
 
 
 def test_an_info_task_prints_one_table_even_if_hosts_do_not_wait_for_each_other(ansible):

@@ -252,7 +252,7 @@ def test_the_clones_configuration_refuses_an_inventory_that_is_only_partly_parse
 @pytest.mark.parametrize(
     "task",
     [
-        "Show the results of its checks",
+        "Name the causes and write the reports",
         *(pytest.param(task) for task in ("End the play", "Set the exit code")),
     ],
 )

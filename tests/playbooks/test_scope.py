@@ -169,7 +169,7 @@ def test_the_analysis_and_the_replay_of_all_layers_are_partial_if_the_record_was
     "options",
     [
         ["--start-at-task", "No such task"],
-        ["--start-at-task", "End the play after the first host"],
+        ["--start-at-task", "Go on"],
         ["--skip-tags", "always"],
     ],
     ids=" ".join,

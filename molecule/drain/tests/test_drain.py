@@ -9,7 +9,7 @@ DIRECTORY = os.environ["MOLECULE_EPHEMERAL_DIRECTORY"]
 
 
 def test_only_the_host_at_fault_is_drained(host):
-    assert re.findall(r'"draining (\w+): ', host.file(f"{DIRECTORY}/output.txt").content_string) == ["compute2"]
+    assert re.findall(r'"draining (\w+), ', host.file(f"{DIRECTORY}/output.txt").content_string) == ["compute2"]
     assert host.file(f"{DIRECTORY}/exit_code.txt").content_string.strip() == "0"
 
 

@@ -126,7 +126,7 @@ checks:
     # Without the default key, an expectation stays the same subject whichever object breaks it.
     subject: {kind: expectation, name: name, key: "''"}
     rests_on: [name]
-    keeps: [scope, definition, expect, vm_names, vm_count, repairs, repaired_with, decider, places, place_kinds, decided_at]
+    keeps: [scope, definition, text, expect, vm_names, vm_count, repairs, repaired_with, decider, places, place_kinds, decided_at]
     unknown_when: state == 'unknown'
     fails_when: state == 'broken'
     info_when: state == 'holds'

@@ -32,7 +32,7 @@ def test_each_playbook_shows_its_command() -> None:
     blocks = list(reference.playbooks())
     assert "## troubleshoot" in blocks
     for heading, text in zip(blocks[::2], blocks[1::2], strict=True):
-        assert f"ansible-playbook midonet.diagnostics.{heading.removeprefix('## ')}" in text
+        assert f"{'import_playbook:' if heading == '## verdict' else 'ansible-playbook'} midonet.diagnostics.{heading[3:]}" in text
 
 
 def test_each_page_is_in_a_menu() -> None:

@@ -78,6 +78,7 @@ KNOWN_VALUES = (
     KnownValues(("arrived", "policy_id", "used_for", TOLERABLE_LOSS, UNPROBED_RACKS), "if kept"),
     KnownValues(("kind", "nodes", "condition", "is_simulated"), "if kept", lambda check: check.subject.kind == "object"),
     KnownValues(("scope", "decided_by", "definition"), "if kept", lambda check: check.subject.kind == "expectation"),
+    KnownValues(("decider", "repairs", "repaired_with", "text"), "if kept", lambda check: check.subject.kind == "expectation"),
     # confirmation/
     KnownValues(("needs_watch", "needs_counters", "is_presumed", "leftover", "may_linger", "sender", SAMPLE_HOSTS), "if kept"),
     KnownValues((SAMPLE_ADDRESSES,), "required", lambda check: SAMPLE_HOSTS in check.keeps),

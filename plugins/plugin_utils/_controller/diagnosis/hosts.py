@@ -8,7 +8,6 @@ from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, TypedDict
 
 from ..record.diagnosis import Diagnosis, FindingEntry, NumberedCause
-from ..texts import sentence
 from .entries import symptoms_of, unresponsive_hosts
 from .impact import hosts_at_fault
 
@@ -40,9 +39,8 @@ def host_verdicts(diagnosis: Diagnosis, hosts: Iterable[str], unchecked: Mapping
 
 def _evidence(diagnosis: Diagnosis, unchecked: Mapping[str, str]) -> Iterator[tuple[HostState, Iterable[str], str, list[int]]]:
     """Yield a state with its hosts, reason and causes. The first that names a host decides."""
-    # A possible cause may be a symptom. After a lost quorum every agent stops, and draining their hosts would help nobody.
-    for cause in sorted(diagnosis["causes"], key=is_possible):
-        yield "suspect" if is_possible(cause) else "at_fault", hosts_at_fault(cause), _title(cause), [cause["number"]]
+    for cause in sorted(diagnosis["causes"], key=only_suspects):
+        yield "suspect" if only_suspects(cause) else "at_fault", hosts_at_fault(cause), _title(cause), [cause["number"]]
     if diagnosis["verdict"]["threshold"] == "warn":
         for warning in (*diagnosis["warnings"], *diagnosis["unexplained"]):
             yield "at_fault", warning["hosts"], f"warning: {warning['title']}", []
@@ -63,12 +61,20 @@ def _verdict_of_the_rest(diagnosis: Diagnosis) -> HostVerdict:
     for gap in diagnosis["verdict"]["not_checked"]:
         if not gap["hosts"]:
             return {"state": "not_checked", "reason": gap["text"], "causes": []}
-    return {"state": "sound", "reason": sentence(t"no fault found; {diagnosis['verdict']['scope']}", t"no fault found"), "causes": []}
+    return {"state": "sound", "reason": "no fault found by the checks of this run", "causes": []}
 
 
-def is_possible(cause: NumberedCause) -> bool:
-    """Return whether a cause may itself follow from something that was not checked."""
-    return cause["certainty"] == "possible"
+def only_suspects(cause: NumberedCause) -> bool:
+    """Return whether the hosts that a cause blames may well be sound, so that draining them might help nobody.
+
+    A possible cause may be a symptom, as every stopped agent is after a lost quorum. And if nothing singles out one end of a failed path,
+    the fault may be at either, or between them.
+    """
+    blamed = hosts_at_fault(cause)
+    subjects = [finding["subject"] for finding in cause["findings"]]
+    blames_both_ends = any({subject["host"], subject["peer"]} <= blamed for subject in subjects)
+    is_one_path = cause["certainty"] == "inferred" and not cause["grouped_by"] and all(subject["peer"] for subject in subjects)
+    return cause["certainty"] == "possible" or blames_both_ends or is_one_path
 
 
 def _title(cause: NumberedCause) -> str:

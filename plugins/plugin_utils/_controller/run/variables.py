@@ -103,5 +103,4 @@ def _outside_the_scope(analysis: Analysis, diagnosis: Diagnosis) -> dict[str, st
     if not (scope["layers"] or scope["checks"]):
         return {}
     checked = set[str]().union(*(checked_hosts(analysis, layer) for layer in evaluated_layers(run, run.connectivity)))
-    reason = f"no check has a result for it; {diagnosis['verdict']['scope']}"
-    return {host: reason for host in analysis.record.hosts() if host not in checked}
+    return {host: "no check of this run has a result for it" for host in analysis.record.hosts() if host not in checked}

@@ -24,7 +24,7 @@ def files_of(role: str) -> list[Path]:
 
 
 def test_each_role_is_listed_once_with_the_report_last() -> None:
-    others = sorted(path.name for path in ROOT.glob("roles/[!_]*") if path.name != "report")
+    others = sorted(path.name for path in ROOT.glob("roles/[!_]*") if path.name not in ("layers", "report"))
     assert list(roles()) == [*others, "report"]
 
 

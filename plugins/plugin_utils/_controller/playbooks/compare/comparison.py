@@ -16,11 +16,11 @@ from typing import Any, cast
 from msgspec import Struct, field
 
 from ...diagnosis.check_details import CheckDetails
-from ...diagnosis.entries import FindingKey, cause_titles, certainty_of, entry_key, finding_dict, finding_key
+from ...diagnosis.entries import FindingKey, cause_titles, entry_key, finding_dict, finding_key
 from ...diagnosis.gaps import unmet_requirements
 from ...model import EVALUATED, Finding, Threshold, is_same_subject
 from ...record.commands import with_labels
-from ...record.diagnosis import CauseEntry, ConnectionChanges, Diagnosis
+from ...record.diagnosis import ConnectionChanges, Diagnosis
 from ...texts.plain import natural
 from ...texts.terms import FUNCTION_NAMES, FUNCTION_STATE_NAMES
 
@@ -353,7 +353,7 @@ def _has_become_warning(change: Mapping[str, Any]) -> bool:
     return "warn" in statuses and "fail" not in statuses
 
 
-def _cause_change(cause: CauseEntry, pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
+def _cause_change(cause: Mapping[str, Any], pairs: Mapping[FindingKey, _FindingPair], is_later: bool) -> dict[str, Any]:
     """Build a cause's entry in comparison.json.
 
     "known" is true if one of its findings is also a problem in the other record, and "checked" if that record checked all of them.
@@ -369,7 +369,6 @@ def _cause_change(cause: CauseEntry, pairs: Mapping[FindingKey, _FindingPair], i
         "title": cause["title"],
         "details": cause["details"],
         "certainty": cause["certainty"],
-        "certainty_text": certainty_of(cause),
         "remedy": cause["remedy"],
         "explains": cause["explains"]["findings"],
         "known": any(map(_is_problem, counterparts)),

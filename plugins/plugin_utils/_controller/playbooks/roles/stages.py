@@ -16,7 +16,7 @@ from ...analysis.checked_hosts import checked_hosts
 from ...analysis.findings import FindingIndex
 from ...checks import Check
 from ...diagnosis.entries import FindingKey, finding_key, findings_of
-from ...diagnosis.hosts import is_possible
+from ...diagnosis.hosts import only_suspects
 from ...diagnosis.impact import hosts_at_fault
 from ...fleet import redundancy_groups
 from ...model import SUSPECTED, Finding, RedundancyGroup
@@ -202,7 +202,7 @@ def _result_of_layer(results: CheckResults, diagnosis: Diagnosis) -> str:
 
     causes = diagnosis["causes"]
     own_causes = [cause for cause in causes if is_of_layer(cause["findings"])]
-    at_fault = {host for cause in own_causes if not is_possible(cause) for host in hosts_at_fault(cause)}
+    at_fault = {host for cause in own_causes if not only_suspects(cause) for host in hosts_at_fault(cause)}
     suspect = {host for cause in own_causes for host in hosts_at_fault(cause)} - at_fault
     numbers = plain.listed([str(cause["number"]) for cause in causes if is_of_layer(findings_of(cause))])
     parts = (
