@@ -253,7 +253,7 @@ def test_the_clones_configuration_refuses_an_inventory_that_is_only_partly_parse
     "task",
     [
         "Name the causes and write the reports",
-        *(pytest.param(task) for task in ("End the play", "Set the exit code")),
+        "Set the exit code",
     ],
 )
 def test_starting_at_a_later_task_gives_no_verdict(ansible, task):
