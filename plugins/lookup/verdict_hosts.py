@@ -28,7 +28,7 @@ _raw:
   elements: str
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from ansible.errors import AnsibleError
@@ -41,6 +41,7 @@ if not missing_requirements():
     from ..plugin_utils._controller.actions.host_patterns import is_plain, pattern_of
     from ..plugin_utils._controller.actions.internals import context
     from ..plugin_utils._controller.run.errors import UserError
+    from ..plugin_utils._controller.run.outcome import RunOutcome
 
 
 _ANY_HOST = "localhost:all"
@@ -61,9 +62,16 @@ class LookupModule(LookupBase):  # type: ignore[misc]  # Ansible has no types
                 forget_latest(_variables_of_controller(variables or {}), self._templar.template)
                 raise AnsibleError(str(error)) from None
             return [_ANY_HOST]
-        fails_now = outcome.fails and not (outcome.defers_failure or outcome.error or outcome.tool_errors)
-        failing_hosts = list(filter(is_plain, outcome.failing_hosts)) if fails_now else []
+        failing_hosts = _failing_hosts(outcome, inventory=(variables or {})["groups"]["all"])
         return [",".join(failing_hosts) or pattern_of(outcome.planning_host) or _ANY_HOST]
+
+
+def _failing_hosts(outcome: RunOutcome, inventory: Iterable[str]) -> list[str]:
+    """Return the hosts that the verdict is to fail now. The inventory may have been refreshed since a deferred run."""
+    if not outcome.fails or outcome.defers_failure or outcome.error or outcome.tool_errors:
+        return []
+    known_hosts = {"localhost", *inventory}
+    return [host for host in outcome.failing_hosts if is_plain(host) and host in known_hosts]
 
 
 def _variables_of_controller(play_variables: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -21,6 +21,7 @@ from tests.support.scenarios.runner import write_record
 from tests.support.scenarios.schema import load_all
 
 SMOKE = {"ansible.builtin.import_playbook": "midonet.diagnostics.smoke"}
+VERDICT = {"ansible.builtin.import_playbook": "midonet.diagnostics.verdict"}
 FOUR_LAYERS = ["underlay", "overlay", "agent", "vm"]
 
 
@@ -206,7 +207,7 @@ def test_a_deferred_failure_outlasts_a_later_run_and_names_stay_text(ansible):
         printing("{{ hostvars.gw1.midonet_host_verdict.state }}, with {{ midonet_verdict.outcome }}", hosts="localhost"),
         printing("localhost is {{ midonet_host_verdict.state }}", hosts="localhost"),
         {**printing("then {{ midonet_verdict.outcome }}", hosts="zookeeper"), "roles": [role]},
-        {"ansible.builtin.import_playbook": "midonet.diagnostics.verdict"},
+        VERDICT,
         printing("went on"),
     ]
     ended = ansible.own_playbook(plays, *demo_replaying(record), **DEFAULT_CALLBACK)
@@ -218,8 +219,24 @@ def test_a_deferred_failure_outlasts_a_later_run_and_names_stay_text(ansible):
     assert "went on" not in ended.output
 
 
+def test_a_deferred_failure_outlasts_the_host_at_fault(ansible):
+    replay(ansible, "demo-broken")
+    ansible.write("smaller.yml", {"all": {"hosts": {"compute1": None}}})
+    removal = [{"ansible.builtin.raw": "cp smaller.yml fleet.yml"}, {"ansible.builtin.meta": "refresh_inventory"}]
+    plays = [{**SMOKE, "vars": {"midonet_defer_failure": True}}, {"hosts": "localhost", "tasks": removal}, VERDICT]
+    ended = ansible.own_playbook(plays, "-i", "fleet.yml", "-e", "midonet_layers=underlay", **DEFAULT_CALLBACK)
+    assert (ended.code, failed_in_recap(ended)) == (EXIT_FAILED, ["localhost"]), ended.output
+
+
+def test_a_host_whose_own_layers_were_not_checked_does_not_pass(ansible):
+    ansible.write("layers.ini", "zk1 midonet_layers=zookeeper\nzk2 midonet_layers=zookeeper,underlay\n")
+    play = {"hosts": "zk1,zk2", "roles": ["midonet.diagnostics.layers"]}
+    ended = ansible.own_playbook([play], *HEALTHY_FLEET, "-i", "layers.ini", "-e", "layers_fail_on=fail", **DEFAULT_CALLBACK)
+    assert failed_in_recap(ended) == ["zk2"] and "zk2 has underlay in midonet_layers" in ended.output, ended.output
+
+
 def test_a_healthy_run_prints_its_verdict_and_defers_nothing(ansible):
-    plays = [{**SMOKE, "vars": {"midonet_defer_failure": True}}, {"ansible.builtin.import_playbook": "midonet.diagnostics.verdict"}]
+    plays = [{**SMOKE, "vars": {"midonet_defer_failure": True}}, VERDICT]
     ended = ansible.own_playbook(plays, *demo_replaying(unpack("demo-healthy", ansible.path)), **DEFAULT_CALLBACK)
     assert ended.code == EXIT_OK and ended.output.count("\nhealthy: no fault found") == 1, ended.output
 

@@ -78,7 +78,8 @@ class ActionModule(BaseAction):
             return {**result, "failed": True, **({"state": own["state"], "causes": own["causes"]} if own else {})}
         if outcome.fails:
             defer(outcome)
-        if outcome.verdict or outcome.fails:
+        is_first_host = task_vars["ansible_play_batch"][0] == task_vars["inventory_hostname"]
+        if is_first_host and (outcome.verdict or outcome.fails):
             self.say(plain(" ".join(outcome.summary.split())), "green" if outcome.verdict == "healthy" else "yellow")
         return {**result, "failed": False}
 
@@ -98,6 +99,10 @@ class ActionModule(BaseAction):
                 ),
             }
         host = str(task_vars["inventory_hostname"])
+        if unchecked := sorted(policies.keys() - outcome.guards.keys()):
+            raise errors.UserError(
+                f"{host} has {', '.join(unchecked)} in midonet_layers, but the play's first host has not: set one list for the play"
+            )
         if self._task.delegate_to not in (None, host):  # the evidence of another machine would be taken for this host's
             return {
                 "failed": True,
