@@ -62,7 +62,7 @@ class BrokenPairs:
             source: destinations if source == OUTSIDE else destinations | receiver.equal_to(source)
             for source, destinations in self._destinations.items()
         }
-        counts = Counter(key for source, own in self._destinations.items() for key in {own, with_itself[source]})
+        counts = Counter(key for source, own in self._destinations.items() for key in dict.fromkeys((own, with_itself[source])))
         alike = defaultdict(list)
         for source, own in self._destinations.items():
             alike[with_itself[source] if counts[with_itself[source]] > 1 else own].append(source)
