@@ -26,7 +26,7 @@ pytestmark = NEEDS_GUEST
 # reachability_info fails without an API, and runs only commands that topology_info runs too.
 MODULES = ["midonet_facts", *sorted({path.stem for path in ROOT.glob("plugins/modules/*_info.py")} - {"reachability_info"})]
 MODULE_ARGUMENTS = {"midonet_facts": {"gather_subset": ["datapath", "upcalls", "sockets"]}, "ping_info": {"peers": ["192.0.2.12"]}}
-CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "incidents", "list_checks", "merge"}
+CONTROLLER_ONLY_PLAYBOOKS = {"analyse", "compare", "incidents", "list_checks", "merge", "verdict"}
 NO_MODULE = "the openvswitch kernel module is not loaded"
 
 TUNNEL_PORT = 6677  # inside/bare-host listens on it
