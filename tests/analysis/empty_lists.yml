@@ -6,8 +6,8 @@ Nothing was logged, counted or changed lately:
    api.log.loggers, api.log.messages, api.log.newest, bgp.log.files, kernel_log.events, kernel_log.messages, neighbours, stack.carrier_changes,
    stack.discards, tunnels.peers, zookeeper.log.files, zookeeper.log.loggers, zookeeper.log.messages, zookeeper.log.newest, "nsdb:changes"]
 Checks read another fact from the same output, with which the list would be empty too:
-  [api.config.files, bgp.namespaces, datapath.samples, files.found, files.needed, kernel.modules, links.flags, names.addresses,
-   nsdb.sessions, zookeeper.samples]
+  [api.config.files, bgp.namespaces, bgp.routers.routes.table, datapath.samples, files.found, files.needed, kernel.modules, links.flags,
+   names.addresses, nsdb.sessions, zookeeper.samples]
 Established sessions or answered pings show that what it configures works:
   [bgp.routers.configured.neighbours, bgp.routers.configured.networks, routing_rules, "nsdb:BgpPeer", "nsdb:BgpStatus"]
 The screen says that a check could not run, or warns, and no function needs that check:

@@ -34,7 +34,7 @@ START = "16:28:03"  # of the changes, and of the part of the log that the snapsh
 CUTS = {
     "16:28:09": ("neutron", "before: security groups db-locked"),
     "16:28:30": ("midonet", "next hop BLACKHOLE"),
-    "16:28:41": ("neutron", "first port 443"),
+    "16:28:41": ("neutron", "an ingress rule for tcp/443"),
     "16:28:57": ("midonet", "host compute1"),
     "16:29:15": ("neutron", "port web2"),
     "16:29:31": ("midonet", "before: dnat to 203.0.113.23/32, as 10.0.3.11"),

@@ -15,7 +15,7 @@ stale-rule-added:
   about: compute1's agent has missed a new rule of group db for tcp/22
   base: stale-rule-added
   playbook: analyse
-  truth: {outcome: faults, causes: [agent.flows.topology@compute1], screen_says: [it drops tcp 10.0.1.11, first port 22]}
+  truth: {outcome: faults, causes: [agent.flows.topology@compute1], screen_says: [it drops tcp 10.0.1.11, an ingress rule for tcp/22]}
 
 stale-rule-added-trace:
   about: the same, with a trace of that connection
