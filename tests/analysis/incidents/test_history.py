@@ -409,7 +409,8 @@ def test_an_incident_goes_on_while_a_symptom_outlasts_its_cause(cloud):
     edit_roots(cloud.directory, lambda root: replace(root, subject=replace(root.subject, host="compute01"), hosts=("compute01",)))
     [cause] = run_generated(("S25",), 11, cloud.directory, unresponsive("compute03"))["causes"]
     [incident] = log_in(cloud.directory).incidents
-    assert (incident.title, incident.ended) == (f"the agent (Midolman) is not running on compute03; later: {cause['title']}", None)
+    assert incident.title == f"the agent (Midolman) is not running on compute03 (fixed); later: {cause['title']}"
+    assert incident.ended is None
 
 
 def test_a_host_that_dies_gets_its_own_incident_although_one_of_its_vms_has_one(cloud):

@@ -283,16 +283,26 @@ def _described(incident: Incident, causes: Sequence[NumberedCause], run: RunResu
     cause = causes[0]
     title = _lasting_title(causes, incident.first_title)
     has_changed = all(finding["check"] != incident.check for finding in cause["findings"])
+    first_title = incident.first_title if has_changed else title
+    if has_changed and _outlasts_its_fix(incident, cause, run):
+        first_title += " (fixed)"
     details = CheckDetails.of(run.diagnosis)
     return replace(
         incident,
-        title=f"{incident.first_title}; later: {title}" if has_changed else title,
-        first_title=incident.first_title if has_changed else title,
+        title=f"{first_title}; later: {title}" if has_changed else title,
+        first_title=first_title,
         impact=impact_of(cause),
         fix=cause["remedy"],
         watch_s=max(seconds_to_watch(each, run.diagnosis["timeline"], details) for each in causes),
         is_tentative=cause["certainty"] == "possible",
     )
+
+
+def _outlasts_its_fix(incident: Incident, cause: CauseEntry, run: RunResults) -> bool:
+    """Return whether this run found an incident's roots fixed, and the cause is one of its earlier symptoms."""
+    follow_up = run.follow_ups.get(incident.id)
+    was_symptom = not _fingerprints(map(entry_key, cause["findings"])).isdisjoint(incident.fingerprints)
+    return follow_up is not None and follow_up.outcome == "fixed" and was_symptom and incident.title == incident.first_title
 
 
 def _lasting_title(causes: Sequence[NumberedCause], earlier: str) -> str:
