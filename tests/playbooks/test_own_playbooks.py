@@ -122,6 +122,11 @@ def test_a_role_never_calls_the_cloud_healthy_nor_blames_a_limit(in_process, fle
     assert "--limit" not in verdict["summary"]
 
 
+def test_a_role_leaves_the_options_of_smoke_to_it(in_process):
+    assert in_process.guard("bgp", "gw1", *HEALTHY_FLEET, "-e", "bgp_fail_on=fail midonet_wait=300").code == EXIT_OK
+    assert "only works with locate" in in_process.guard("bgp", "gw1", *HEALTHY_FLEET, "-e", "midonet_probe=true").output
+
+
 def test_a_role_that_cannot_run_replaces_the_verdict(in_process):
     in_process.guard("bgp", "gw1", *HEALTHY_FLEET, "-e", "bgp_fail_on=fial")
     assert in_process.variables["midonet_verdict"]["outcome"] == "error"

@@ -157,7 +157,9 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     handover.validate_options(playbook, options, settings.extra_vars)
-    settings.reject_unsupported_options(playbook, RESTRICTED_OPTIONS)
+    # The playbook that uses a role may also import smoke, and -e reaches both.
+    of_smoke = ("wait", "textfile_dir") if playbook.is_role else ()
+    settings.reject_unsupported_options(playbook, [name for name in RESTRICTED_OPTIONS if name not in of_smoke])
     if "repair" in playbook.options and not (options.repair and options.object):
         raise UserError("repair needs midonet_repair and midonet_object: copy the command from the fix of a diagnosis")
 
