@@ -44,7 +44,7 @@ sys.path.insert(0, str(ROOT / ".build"))
 
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts as host_facts  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.api.rest import RETIRED  # noqa: E402
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts  # noqa: E402
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, info_query, midonet_facts  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology  # noqa: E402
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import data_type  # noqa: E402
@@ -282,7 +282,7 @@ def render_files() -> dict[Path, str]:
     found: dict[Path, str] = {}
     for name, query in info.QUERIES.items():
         path = PLUGINS / "modules" / f"{name}.py"
-        commands = ", ".join(f"C({one})" for one in sorted(info.commands_of(query)) if one not in RETIRED)
+        commands = ", ".join(f"C({one})" for one in sorted(info_query.commands_of(query)) if one not in RETIRED)
         note = textwrap.fill(f"  - Runs the commands {commands}.", 136, subsequent_indent="    ")
         text = _replace_between(path, 'RETURN = r"""\n', '"""\n', render_return(name, build_return(name)))
         found[path] = re.sub(r"  - Runs the commands .*(\n    .*)*", note, text)

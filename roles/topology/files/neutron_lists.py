@@ -36,7 +36,7 @@ CORE_COLLECTIONS = ("networks", "ports")
 IPV4 = re.compile(r"\d+\.\d+\.\d+\.\d+\Z")
 # The collections and filters that find the objects with a name, by the form of the name.
 SEARCHES = (
-    (re.compile(r"[0-9a-f-]{36}\Z"), [("ports", "id"), ("ports", "device_id")]),
+    (re.compile(r"[0-9a-f-]{36}\Z"), [("ports", "device_id")] + [(kind, "id") for kind in ("ports", "networks", "routers", "floatingips")]),
     (IPV4, [("ports", "fixed_ips=ip_address"), ("floatingips", "floating_ip_address")]),
     (re.compile(r"([0-9a-f]{2}:){5}[0-9a-f]{2}\Z"), [("ports", "mac_address")]),
     (re.compile(r"[\w.-]+\Z"), [("ports", "name")]),
@@ -117,7 +117,7 @@ def is_in_a_subnet(neutron, address):
 
 
 def projects_of(neutron, names):
-    """Return the projects that own the ports and floating IPs with these names, or an empty set if that does not narrow the lists.
+    """Return the projects that own the objects with these names, or an empty set if that does not narrow the lists.
 
     A name that Neutron does not know may belong to any project in MidoNet, unless it is an address outside the cloud.
     """

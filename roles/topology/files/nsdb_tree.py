@@ -28,12 +28,16 @@ class Tree(object):
 
     def __init__(self, zookeeper, generation):
         self.zookeeper = zookeeper
-        self.generation, self.root, self.kinds = find_layout(zookeeper, generation)
+        self.generation, self.root, self.kinds, self.created_ms = find_layout(zookeeper, generation)
         self.owners = {}  # by the name of a kind, the only owners whose nodes are listed
+
+    def keep_only(self, kind_names):
+        """Hide all other kinds of node."""
+        self.kinds = [kind for kind in self.kinds if kind.name in kind_names]
 
     def keep_only_hosts(self, names):
         """Hide all of a legacy tree but its hosts, its tunnel zones, and the bindings of the hosts whose UUIDs are among these names."""
-        self.kinds = [kind for kind in self.kinds if kind.name in ("Host", "HostAlive", "Binding", "TunnelZone", "ZoneMember")]
+        self.keep_only(("Host", "HostAlive", "Binding", "TunnelZone", "ZoneMember"))
         self.owners["Binding"] = [(name,) for name in names if UUID.match(name)]
 
     def count(self):
@@ -98,10 +102,11 @@ class Tree(object):
 
 
 def find_layout(zookeeper, wanted):
-    """Return (generation, root path, Kinds) for the first of layouts(wanted) that exists. Raise ValueError if none does."""
+    """Return (generation, root path, Kinds, time of creation) for the first of layouts(wanted) that exists, or raise ValueError."""
     for generation, root, kinds, landmark in layouts(wanted):
-        if zookeeper.one(GET_DATA, root + landmark):
-            return generation, root, kinds
+        body = zookeeper.one(GET_DATA, root + landmark)
+        if body:
+            return generation, root, kinds, parse_node(body).mtime_ms
     raise ValueError("ZooKeeper has no MidoNet topology under " + (setting("root_key") or OLD_ROOT))
 
 

@@ -11,6 +11,9 @@ NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are
 +copies     in a partial read, read all copies of Neutron's objects too
 +KIND:UUID,... in a partial read, read these copies too
 +hosts      in both generations, read only the hosts, the tunnel zones, and the bindings of the hosts whose UUIDs are among the names
++only:KIND,... in both generations, read only the nodes of these kinds, without the times of their last changes
+            Without a kind, print only when the topology was created, which tells one cloud from another
++object:UUID in 5.x, read only this object and what refers to it
 +root       read nothing, and print only the generation and the root that this host uses
 
 $ZOO_CFG names the configuration of this host's own server, if it has one.
@@ -28,6 +31,7 @@ import sys
 import time
 
 from nsdb_kinds import NEUTRON
+from nsdb_object import ObjectSnapshot
 from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
 from nsdb_part import PartialSnapshot
 from nsdb_servers import by_preference, why_unfit
@@ -37,6 +41,8 @@ from zookeeper_client import ZooKeeper, setting
 from zookeeper_config import ONLY_TLS, own_config
 
 ONLY_HOSTS = "+hosts"
+ONLY_KINDS = "+only"
+ONLY_OBJECT = "+object"
 ONLY_ROOT = "+root"
 WITH_COPIES = "+copies"
 
@@ -48,16 +54,14 @@ class Reader(object):
         deadline: The Unix time by which the read must end.
         generation: "v5", "legacy", or "-" if unknown.
         names: The endpoints for a partial read. If empty, the full topology is read.
-        copies: The copies of Neutron's objects that a partial read includes, as for PartialSnapshot.
-        only_hosts: The query has the word +hosts.
+        words: The other words of the query, each with the list after its colon.
     """
 
-    def __init__(self, deadline, generation, names, copies, only_hosts):
+    def __init__(self, deadline, generation, names, words):
         self.deadline = deadline
         self.generation = generation
         self.names = names
-        self.copies = copies
-        self.only_hosts = only_hosts
+        self.words = words
         self.journal = Journal()
         self.snapshot = None
 
@@ -71,14 +75,20 @@ class Reader(object):
         with contextlib.closing(ZooKeeper(server.address, self.deadline)) as zookeeper:
             tree = Tree(zookeeper, self.generation)
             self.generation = tree.generation
-            if self.only_hosts and tree.generation == "legacy":
+            if ONLY_KINDS in self.words:
+                tree.keep_only(self.words[ONLY_KINDS])
+            if ONLY_HOSTS in self.words and tree.generation == "legacy":
                 tree.keep_only_hosts(self.names)
+            if not tree.kinds:
+                self.journal.add_notice({"type": tree.generation, "created": tree.created_ms})
+                return
             self.snapshot = self.snapshot_for(tree)
             # If the output is cut, this first header shows how much is missing.
             self.journal.add_header(server, tree, self.snapshot.summary())
             try:
                 self.snapshot.read(tree)
-                self.journal.add_changes(tree)
+                if ONLY_KINDS not in self.words:
+                    self.journal.add_changes(tree)
             finally:
                 self.journal.add_header(server, tree, self.snapshot.summary())
 
@@ -87,19 +97,21 @@ class Reader(object):
 
         A full snapshot is resumed where the previous server left off. A partial one, which needs 5.x, is withdrawn and started again.
         """
-        if not self.names or tree.generation != "v5":
+        if not (self.names or ONLY_OBJECT in self.words) or tree.generation != "v5":
             return self.snapshot or FullSnapshot(self.journal, tree)
         if self.snapshot:
             self.snapshot.withdraw()
-        return PartialSnapshot(self.journal, tree, self.names, self.copies, with_uplinks=not self.only_hosts)
+        if ONLY_OBJECT in self.words:
+            return ObjectSnapshot(self.journal, tree, self.words[ONLY_OBJECT], {})
+        return PartialSnapshot(self.journal, tree, self.names, wanted_copies(self.words), with_uplinks=ONLY_HOSTS not in self.words)
 
 
-def wanted_copies(query):
+def wanted_copies(words):
     """Return {kind: UUIDs, or None for all} for the copies of Neutron's objects that the words of a query ask for."""
-    if WITH_COPIES in query:
-        return {name: None for name, _folder, _classes, _others in NEUTRON}
-    lists = (word[1:].split(":") for word in query if word.startswith("+") and word != ONLY_HOSTS)
-    return {kind_name: uuids.split(",") for kind_name, uuids in lists}
+    kind_names = [name for name, _folder, _classes, _others in NEUTRON]
+    if WITH_COPIES in words:
+        return dict.fromkeys(kind_names)
+    return {name: words["+" + name] for name in kind_names if "+" + name in words}
 
 
 def main(seconds, own_server="", generation="-", *query):
@@ -111,7 +123,8 @@ def main(seconds, own_server="", generation="-", *query):
         Journal().add_notice({"type": generation, "name": setting("root_key")})
         return 0
     names = [binascii.unhexlify(name).decode("utf-8", "replace") for name in query if not name.startswith("+")]
-    reader = Reader(time.time() + float(seconds), generation, names, wanted_copies(query), ONLY_HOSTS in query)
+    words = {word.partition(":")[0]: word.partition(":")[2].split(",") for word in query if word.startswith("+")}
+    reader = Reader(time.time() + float(seconds), generation, names, words)
     servers = (setting("zookeeper_hosts") or own_server).replace(",", " ").split()
     problems = []
     for server in by_preference(servers):

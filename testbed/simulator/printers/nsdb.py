@@ -56,14 +56,14 @@ def tree(objects: Mapping[str, Any], generation: str = "v5") -> Tree:
 
 
 def snapshot(
-    nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = ()
+    nodes: Tree, server: str = "127.0.0.1:2181", mode: str = "follower", now_s: float = STARTED, names: Iterable[str] = (), words: str = ""
 ) -> CommandResult:
     """Run the reader and return its unredacted (stdout, stderr, exit code).
 
-    With `names`, it takes a partial snapshot for the named objects.
+    With `names`, it takes a partial snapshot for the named objects. `words` are further ones of its question.
     """
     with contextlib.redirect_stdout(io.StringIO()) as text, contextlib.redirect_stderr(io.StringIO()) as complaint:
-        code = _run_reader(_Session(nodes), server, mode, now_s, names)
+        code = _run_reader(_Session(nodes), server, mode, now_s, [*(name.encode().hex() for name in names), *words.split()])
     return nsdb_journal.unpack(Output("topology.nsdb", stdout=text.getvalue())).stdout, complaint.getvalue(), code
 
 
@@ -72,7 +72,7 @@ def unreachable(servers: Iterable[str]) -> CommandResult:
     return "", "; ".join(f"{server} is unreachable" for server in servers) + "\n", 75
 
 
-def _run_reader(session: _Session, server: str, mode: str, now_s: float, names: Iterable[str]) -> int:
+def _run_reader(session: _Session, server: str, mode: str, now_s: float, question: Iterable[str]) -> int:
     """Run the reader with stand-ins for its network, its host's settings and its clock.
 
     Only this function depends on the reader's internal names.
@@ -85,7 +85,7 @@ def _run_reader(session: _Session, server: str, mode: str, now_s: float, names: 
         setting=lambda _name: None,
         time=SimpleNamespace(time=lambda: now_s),
     )
-    return int(reader["main"]("60", server, "-", *(name.encode().hex() for name in names)))
+    return int(reader["main"]("60", server, "-", *question))
 
 
 @cache

@@ -12,7 +12,7 @@ from typing import Any
 import jsonschema
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host import facts
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, info_query
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.query import return_values
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.schema import schema_of
@@ -75,7 +75,7 @@ def test_a_modules_result_matches_its_documentation_and_the_schema_of_the_facts(
     values = [(subsystem, result[subsystem]) for result in results.values() for subsystem in query.subsystems]
     for subsystem, value in values:
         jsonschema.Draft202012Validator(SCHEMAS[subsystem]).validate(value)
-    if commands_in(record) & info.commands_of(query):  # a command may be newer than the record
+    if commands_in(record) & info_query.commands_of(query):  # a command may be newer than the record
         assert any(value is not None for _subsystem, value in values)
 
 
@@ -89,7 +89,7 @@ def test_a_module_collects_all_the_evidence_that_its_facts_read_and_only_its_own
         for result in results.values():
             for about in result["about"].values() if len(query.subsystems) > 1 else [result["about"]]:
                 read.update(about["evidence"])
-    assert read <= collected <= info.commands_of(query)
+    assert read <= collected <= info_query.commands_of(query)
 
 
 @pytest.mark.parametrize("name", MODULES)

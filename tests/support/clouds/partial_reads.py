@@ -33,9 +33,9 @@ def output_of(tree: nsdb.Tree, **options: Any) -> Output:
     return Output("topology.nsdb", exit_code=0, stdout=stdout)
 
 
-def read(tree: nsdb.Tree, names: Iterable[str] = ()) -> Topology:
-    """Read a partial snapshot for these names, or a full snapshot if there are none."""
-    return recorded_cloud.from_outputs(recorded_nsdb.redacted(output_of(tree, names=names)))
+def read(tree: nsdb.Tree, names: Iterable[str] = (), question: str = "") -> Topology:
+    """Read a partial snapshot for these names or this question, or else a full snapshot."""
+    return recorded_cloud.from_outputs(recorded_nsdb.redacted(output_of(tree, names=names, words=question)))
 
 
 def answer(topology: Topology, user_query: UserQuery) -> object:

@@ -247,6 +247,10 @@ class InfoAction(BaseAction):
         """Report the error as an ordinary failed task."""
         return errors.as_failure(result)
 
+    def say(self, text: str, colour: str | None = None) -> None:
+        """Print text on standard error, because a script may parse what the callback prints."""
+        display.display(text, color=colour, stderr=True)
+
 
 def failing_action(name: str, import_error: BaseException) -> type[BaseAction]:
     """Return a class that stands in for actions/<name>.py, and reports its failed import as that action reports a crash."""

@@ -9,8 +9,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import fnmatch
-import gc
 import math
 import os
 import re
@@ -24,7 +22,6 @@ from msgspec import convert
 from msgspec.structs import replace
 
 from ....module_utils._host.agent.metrics_log import METRICS
-from ....module_utils._host.collector import sources
 from ....module_utils._host.collector.command import ALL_COMMANDS_EXCLUDED, Command, Output
 from ....module_utils._host.collector.script import TooLong
 from ....module_utils._host.underlay import path_probes
@@ -39,23 +36,17 @@ from ..record.commands import select
 from ..record.playbooks import Playbook, playbook_named
 from ..record.record import COLLECTED, CONFIRMATION_DIR, HostFile, Record, RecordError
 from ..run import jobs, loaders, topology_readers
-from ..run.errors import UserError, one_line
+from ..run.errors import one_line
 from ..texts.plain import plain
+from . import before_fork
 from .assignments import Assignment, RunInfo
 from .base import FleetAction
 from .host import HostOutput, TaskHost, open_for_reading
 from .read_topology import TopologyReader
 from .shared_directory import SharedDirectory
 
-# Fill the caches in Ansible's parent process, so that every forked worker inherits them. Errors are reported when the record is opened.
-with contextlib.suppress(UserError):
-    for _command in loaders.commands():
-        for _pattern in (*(_command.settings or ()), *(_command.arguments or ())):
-            fnmatch.fnmatchcase("", _pattern)  # compiled here once, not in every worker
-sources.sections()
 convert([None, {}], tuple[Assignment | None, HostFile])  # msgspec evaluates the annotations of a Struct at its first use
-
-gc.freeze()  # otherwise garbage collection in a worker would copy the pages that it shares with its parent
+before_fork.fill_caches()
 
 # The minimum time between the two datapath samples. Our own pings add another second, so a ping that runs in a VM sends the three
 # packets that are needed to test a tunnel.

@@ -11,94 +11,40 @@ To add a module, list it in QUERIES and in SAMPLE_HOSTS (tools/generate_info_mod
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from typing import Any, Literal
+from collections.abc import Collection, Mapping
+from typing import Any
 
 from ansible.errors import AnsibleError
-from msgspec import Struct, field
-from msgspec.structs import asdict, replace
+from msgspec.structs import replace
 
-from ....module_utils._host import facts as host_facts
-from ....module_utils._host.collector.command import Command, Output
-from ....module_utils._host.evidence import DECLARED_SUBSYSTEMS, Missing, describe
+from ....module_utils._host.evidence import Missing
 from ....module_utils._host.facts import CollectionStatus, HostFacts
 from ....module_utils._host.underlay.probes import PING_HEADERS
-from ..analysis.gc_tuning import without_garbage_collection
 from ..fleet.hosts import cassandra_servers_in
 from ..linux.routing import PrefixTable
 from ..model import UUID
 from ..network import ip
 from ..network.service import ANY
-from ..record.record import COLLECTED
-from ..run import loaders, nsdb_partial_read, topology_readers
+from ..run import nsdb_partial_read, topology_readers
 from ..run.errors import UserError, internal_error_result
-from ..run.options import HostOptions
 from ..schema import did_you_mean
-from ..topology import sources
-from ..topology.explain.show_object import object_by_source, port_state
+from ..topology.explain.show_object import needs_whole_topology, object_by_source, port_state
 from ..topology.model import Host, Topology, ZoneMember
 from ..topology.model.fields import as_data
 from ..topology.partial_read import UserQuery
-from . import neutron, ping_peers
+from . import ping_peers
 from .base import BaseAction, InfoAction
-from .host import HostOutput, TaskHost, list_neutron_on_controller
+from .info_query import InfoQuery, QueryFacts, host_facts_of, host_id_of
+from .once_per_cloud import once_per_cloud
 from .query import Query, documented_schema
-
-# Commands that a subsystem reads in addition to its COMMANDS.
-EXTRA_COMMANDS: dict[str, tuple[str, ...]] = {
-    "api": ("agent.processes",),
-    "cassandra": ("agent.processes",),
-    "host": ("agent.packages",),
-    "kernel": ("underlay.system",),
-    "nsdb": ("agent.config",),
-    "topology": ("api.http",),
-    "zookeeper": ("agent.processes",),
-}
-
-
-class QueryFacts(HostFacts):
-    """A host's facts, the topology as read from that host, and the start time of its first command (ISO 8601, or empty)."""
-
-    topology: Topology | None
-    started: str
-
-
-class InfoQuery(Struct, frozen=True):
-    """The definition of an info module: which facts it returns, and how it collects them.
-
-    Attributes:
-        subsystems: The sections of the host's facts to collect. Each is a key of the result, unless there is a `view`.
-        excluded_commands: IDs of commands of these subsystems that the result does not need.
-        view: Builds the result, except `about`, from the facts.
-        arguments: The module's options, as an Ansible argument spec.
-        second_round_params: Computes the parameters of a second remote call (see Command.needs) from the first call's facts and the
-            module's arguments.
-        preparatory_commands: IDs of commands that run only to provide facts for `second_round_params`.
-        user_queries: If not empty, only the part of NSDB around the endpoints of these queries is read.
-        nsdb_scope: With "own_host", only the hosts, the tunnel zones and this host's bindings are read from NSDB.
-            "own_host_or_all" is the same, but a host without an ID reads everything.
-    """
-
-    subsystems: tuple[str, ...]
-    excluded_commands: tuple[str, ...] = ()
-    view: Callable[[QueryFacts], dict[str, Any]] | None = None
-    arguments: Mapping[str, Any] = field(default_factory=dict)
-    second_round_params: Callable[[HostFacts, Mapping[str, Any]], dict[str, Any]] | None = None
-    preparatory_commands: tuple[str, ...] = ()
-    user_queries: tuple[UserQuery, ...] = ()
-    nsdb_scope: Literal["all", "own_host", "own_host_or_all"] = "all"
-
-
-def _host_id(facts: HostFacts) -> str | None:
-    return facts["agent"]["host_id"] if facts["agent"] else None
 
 
 def _bindings_view(facts: QueryFacts) -> dict[str, Any]:
     """Build the result of host_bindings_info: the host's ID, its port bindings, and the names of its datapath ports.
 
-    Each is None if it could not be read. A host without an ID gets the bindings of all hosts.
+    Each is None if it could not be read.
     """
-    host_id = _host_id(facts)
+    host_id = host_id_of(facts)
     ports = facts["datapath"]["ports"] if facts["datapath"] else None
     port_names = None if ports is None else sorted({port["name"] for port in ports})
     return {"host_id": host_id, "bindings": _bindings_of(facts, host_id, port_names), "ports": port_names}
@@ -264,7 +210,7 @@ QUERIES: dict[str, InfoQuery] = {
             *_TOPOLOGY_DETAILS,
         ),
         view=_bindings_view,
-        nsdb_scope="own_host_or_all",
+        reads_own_part=True,
     ),
     "nsdb_info": InfoQuery(("nsdb",), second_round_params=_server_params, preparatory_commands=("agent.settings",)),
     "ping_info": InfoQuery(
@@ -282,12 +228,19 @@ QUERIES: dict[str, InfoQuery] = {
         ("topology",),
         excluded_commands=_TOPOLOGY_DETAILS,
         view=_zones_view,
+        nsdb_question=nsdb_partial_read.of_host(None),
     ),
     "zookeeper_info": InfoQuery(("zookeeper",)),
 }
 
+_ALL_BINDINGS = InfoQuery(
+    ("topology",),
+    excluded_commands=_TOPOLOGY_DETAILS,
+    view=lambda facts: {"bindings": _bindings_of(facts, None, None)},
+    nsdb_question=nsdb_partial_read.of_lists(["bindings"]),
+)
 _TUNNEL_ADDRESSES = InfoQuery(
-    ("topology",), excluded_commands=_TOPOLOGY_DETAILS, preparatory_commands=("agent.host_id",), nsdb_scope="own_host"
+    ("topology",), excluded_commands=_TOPOLOGY_DETAILS, preparatory_commands=("agent.host_id",), reads_own_part=True
 )
 
 
@@ -303,14 +256,21 @@ class ActionModule(InfoAction):
         """Run the info module, and apply the JMESPath expression in its `query` option, if any, to the result."""
         arguments = validate_arguments(self, self.module, arguments, QUERIES[self.module].arguments)
         query = Query(arguments["query"], documented_schema(self.module)) if arguments["query"] else None
-        result = run_module(self, self.module, arguments, task_vars)
-        if query is None or "unreachable" in result:
-            return result
-        return query.result(result)
+
+        def answer() -> dict[str, Any]:
+            result = run_module(self, self.module, arguments, task_vars, query.fields("topology") if query else None)
+            return result if query is None or "unreachable" in result else query.result(result)
+
+        return once_per_cloud(self, task_vars, arguments, answer) if self.module == "topology_info" else answer()
 
 
-def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+def run_module(
+    action: BaseAction, name: str, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], lists: Collection[str] | None = None
+) -> dict[str, Any]:
     """Collect the facts for the info module `name`, and return its task result.
+
+    Args:
+        lists: The only lists that topology_info must return; None for all.
 
     Returns:
         The facts, and under `about` how complete they are. With several subsystems, `about` has an entry for each. The result of
@@ -321,7 +281,22 @@ def run_module(action: BaseAction, name: str, arguments: Mapping[str, Any], task
     """
     if name == "ping_info":
         return _ping(action, arguments, task_vars)
-    return run_query(action, _narrow_to_object(QUERIES[name], arguments), arguments, task_vars)
+    if name == "topology_info":
+        return _topology(action, arguments, task_vars, lists)
+    if name == "host_bindings_info":
+        return _bindings(action, task_vars)
+    return run_query(action, QUERIES[name], arguments, task_vars)
+
+
+def _bindings(action: BaseAction, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Run host_bindings_info. A host without an ID gets the bindings of all hosts."""
+    result = run_query(action, QUERIES["host_bindings_info"], {}, task_vars)
+    if "unreachable" in result or result["host_id"] or result["bindings"] is None:
+        return result
+    of_all = once_per_cloud(action, task_vars, {}, lambda: run_query(action, _ALL_BINDINGS, {}, task_vars))
+    if "unreachable" in of_all:
+        return of_all
+    return {**result, "bindings": of_all["bindings"], "about": {**result["about"], "topology": of_all["about"]}}
 
 
 def _ping(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -332,7 +307,7 @@ def _ping(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[s
         facts = host_facts_of(action, task_vars, _TUNNEL_ADDRESSES, {})
         if isinstance(facts, str):
             return internal_error_result(facts)
-        topology, host_id, why_unread = facts["topology"], _host_id(facts), facts["about"]["topology"]["reason"]
+        topology, host_id, why_unread = facts["topology"], host_id_of(facts), facts["about"]["topology"]["reason"]
     peers = [ping_peers.locate(peer, topology or Topology(), host_id) for peer in given]
     addresses = list(dict.fromkeys(peer["address"] for peer in peers))
     result = run_query(action, QUERIES["ping_info"], {**arguments, "peers": addresses}, task_vars)
@@ -352,7 +327,10 @@ def with_reason(about: CollectionStatus, reason: str) -> CollectionStatus:
 
 def run_query(action: BaseAction, query: InfoQuery, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
     """Collect the facts of a query, and return them as run_module() does."""
-    facts = host_facts_of(action, task_vars, query, arguments)
+    return _result_of(query, host_facts_of(action, task_vars, query, arguments))
+
+
+def _result_of(query: InfoQuery, facts: QueryFacts | str) -> dict[str, Any]:
     if isinstance(facts, str):  # why the host could not be queried
         return internal_error_result(facts)
     result = query.view(facts) if query.view else {subsystem: as_data(facts.get(subsystem)) for subsystem in query.subsystems}
@@ -363,26 +341,52 @@ def run_query(action: BaseAction, query: InfoQuery, arguments: Mapping[str, Any]
     return {**result, "about": {subsystem: facts["about"][subsystem] for subsystem in query.subsystems}}
 
 
-def _narrow_to_object(query: InfoQuery, arguments: Mapping[str, Any]) -> InfoQuery:
-    """Adapt the query of topology_info to return only the object in the option `id` or `port`, if either is set.
-
-    For `port`, Neutron is skipped and only the part of NSDB around that port is read.
+def _topology(
+    action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], lists: Collection[str] | None
+) -> dict[str, Any]:
+    """Run topology_info. With the option `id` or `port`, or with some lists, only that much is read if it is enough.
 
     Raises:
         UserError: The options conflict, or the value is neither a UUID nor an IPv4 address.
     """
+    query = QUERIES["topology_info"]
     port = arguments.get("port")
     uuid_or_address = str(port or arguments.get("id") or "").strip().lower()
     if not uuid_or_address:
-        return query
+        return run_query(action, query if lists is None else _only_lists(query, lists), arguments, task_vars)
     if arguments.get("query") or (port and arguments.get("id")):
         raise UserError("topology_info takes only one of id, port and query")
     if not UUID.fullmatch(uuid_or_address) and not ip.is_ipv4_address(uuid_or_address):
         raise UserError(f"topology_info: {uuid_or_address!r} is not a whole UUID")
     if not port:
-        return replace(query, view=lambda facts: object_by_source(facts["topology"] or Topology(), uuid_or_address))
-    query = replace(query, view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid_or_address)})
-    return replace(query, excluded_commands=(topology_readers.NEUTRON_COMMAND,), user_queries=(UserQuery((uuid_or_address,), ANY),))
+        return _object(action, query, uuid_or_address, task_vars)
+    query = replace(
+        query,
+        view=lambda facts: {"port": port_state(facts["topology"] or Topology(), uuid_or_address)},
+        excluded_commands=(topology_readers.NEUTRON_COMMAND,),
+        nsdb_question=nsdb_partial_read.around_endpoints([UserQuery((uuid_or_address,), ANY)]),
+    )
+    return run_query(action, query, arguments, task_vars)
+
+
+def _only_lists(query: InfoQuery, lists: Collection[str]) -> InfoQuery:
+    """Adapt the query of topology_info to read and return only these lists."""
+
+    def view(facts: QueryFacts) -> dict[str, Any]:
+        return {"topology": facts["topology"] and {name: as_data(getattr(facts["topology"], name)) for name in lists}}
+
+    question = nsdb_partial_read.of_lists(lists)
+    return replace(query, view=view, nsdb_question=question, excluded_commands=(topology_readers.NEUTRON_COMMAND,) if question else ())
+
+
+def _object(action: BaseAction, query: InfoQuery, uuid: str, task_vars: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the result of topology_info for one object, from the part around it or else from the whole topology."""
+    query = replace(query, view=lambda facts: object_by_source(facts["topology"] or Topology(), uuid))
+    if question := nsdb_partial_read.of_object(uuid):
+        facts = host_facts_of(action, task_vars, replace(query, nsdb_question=question, neutron_names=(uuid,)), {})
+        if isinstance(facts, str) or not needs_whole_topology(facts["topology"] or Topology(), uuid):
+            return _result_of(query, facts)
+    return run_query(action, query, {}, task_vars)
 
 
 def validate_arguments(action: BaseAction, name: str, arguments: Mapping[str, Any], spec: Mapping[str, Any]) -> dict[str, Any]:
@@ -403,224 +407,3 @@ def validate_arguments(action: BaseAction, name: str, arguments: Mapping[str, An
     except AnsibleError as error:
         raise UserError(f"{name}: {error}") from error
     return dict(valid)
-
-
-def host_facts_of(
-    action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, arguments: Mapping[str, Any], is_explicit: bool = True
-) -> QueryFacts | str:
-    """Run an info module's commands on the task's host, and build facts from their output.
-
-    Commands that depend on the first results run in a second round. If their parameters cannot be determined, the reason is put into
-    facts["about"], which holds the collection status of each subsystem.
-
-    Args:
-        is_explicit: The user requested these subsystems by name, so all their commands run, whatever their cost and the host's groups.
-
-    Returns:
-        The facts, or an error message if the host could not be queried.
-
-    Raises:
-        UserError: An option is invalid.
-        RuntimeError: The code that builds a requested subsystem's facts crashed.
-    """
-    run = QueryRun(action, task_vars, query, is_explicit)
-    collected = run.collect_first_round()
-    if collected.state in ("not_reached", "failed"):
-        return collected.reason
-    facts = run.build_facts(collected)
-    why_no_second_round = ""
-    try:
-        params = query.second_round_params(facts, arguments) if query.second_round_params else None
-        if params:
-            run.collect_second_round(params)
-            facts = run.build_facts(collected)
-    except Missing as missing:
-        why_no_second_round = str(missing)
-    for name in query.subsystems:
-        about = facts["about"][name]
-        if about["crash"]:
-            raise RuntimeError(about["crash"])
-        if query.nsdb_scope != "all":
-            about = _ignore_partial_read(about)
-        about = _ignore_left_out(about, query.excluded_commands)
-        if why_no_second_round:
-            about["state"] = "unknown" if facts.get(name) is None else "partial"
-            about["reason"] = why_no_second_round
-        facts["about"][name] = about
-    return facts
-
-
-class QueryRun:
-    """One execution of an InfoQuery on the task's host, with the redacted output collected so far."""
-
-    def __init__(self, action: BaseAction, task_vars: Mapping[str, Any], query: InfoQuery, is_explicit: bool) -> None:
-        """Select the commands to run for the query.
-
-        Args:
-            is_explicit: The user requested the subsystems by name, so all their commands run. Otherwise only the cheap commands for the
-                host's groups do.
-        """
-        self._host = TaskHost.of(action, task_vars)
-        self._address = str(action.template(task_vars.get("ansible_host") or "")) or None
-        self._outputs: dict[tuple[str, int], Output] = {}
-        self._nsdb_scope = query.nsdb_scope
-        self._api_fallback_ids = _api_fallback_command_ids(query)
-        commands = [
-            nsdb_partial_read.restrict_to_queries(command, query.user_queries) for command in _read_only_commands(query, self._host.options)
-        ]
-        if is_explicit:
-            self._groups = _groups_to_collect(self._host.groups, commands)
-            self._commands = commands
-        else:
-            self._groups = self._host.groups
-            self._commands = [command for command in commands if _runs_by_default(command, self._host.groups)]
-
-    def collect_first_round(self) -> HostOutput:
-        """Run the commands that need no parameters, and return the output of the first remote call.
-
-        The commands that fetch the topology from the API are held back, and run in another call only if NSDB could not be read.
-        """
-        commands = []
-        for command in self._commands:
-            if command.needs:
-                continue
-            ran_on_controller = self._collect_on_controller(command)
-            if not ran_on_controller:
-                commands.append(command)
-        readers = [command for command in commands if command.id == topology_readers.NSDB_COMMAND]
-        fallback = [command for command in commands if readers and command.id in self._api_fallback_ids]
-        needs_host_id = [] if self._nsdb_scope == "all" else readers
-        collected = self._run([command for command in commands if command not in fallback + needs_host_id], round_number=1, params={})
-        if collected.state in COLLECTED:
-            self._read_own_part(needs_host_id, collected)
-            if not topology_readers.has_read_nsdb(self._outputs.values()):
-                self._run(fallback, round_number=1, params={})
-        return collected
-
-    def _read_own_part(self, readers: list[Command], first_round: HostOutput) -> None:
-        """Run the NSDB command, if there is one, for the host whose ID the first call has read."""
-        for reader in readers:
-            host_id = _host_id(self.build_facts(first_round))
-            reads_all = host_id is None and self._nsdb_scope == "own_host_or_all"
-            self._run([reader if reads_all else nsdb_partial_read.restrict_to_host(reader, host_id)], round_number=1, params={})
-
-    def collect_second_round(self, params: Mapping[str, Any]) -> None:
-        """Run the commands of round 2 that need parameters, if `params` has all that they need."""
-        waiting = [command for command in self._commands if command.needs and 2 in command.rounds]
-        self._run([command for command in waiting if set(command.needs) <= set(params)], round_number=2, params=params)
-
-    def _collect_on_controller(self, command: Command) -> bool:
-        """Try to run a command on the controller, and return whether it succeeded, so that the host need not run it.
-
-        Only the command that lists Neutron's objects can run there, and not in a replay.
-        """
-        if command.id != topology_readers.NEUTRON_COMMAND or self._host.options.replay:
-            return False
-        output = list_neutron_on_controller(command, self._host.options)
-        self._outputs[output.command_id, output.round] = output
-        return neutron.is_complete_listing(output)
-
-    def _run(self, commands: list[Command], round_number: int, params: Mapping[str, Any]) -> HostOutput:
-        """Run commands on the host, and keep their output for build_facts().
-
-        A call that reads NSDB gets twice the deadline. In any other call, commands that miss the deadline are retried.
-        """
-        reads_nsdb = any(command.id == topology_readers.NSDB_COMMAND for command in commands)
-        run = self._host.with_double_deadline().run if reads_nsdb else self._host.run_with_retry
-        collected = run(commands, round_number, params)
-        for output in collected.outputs:
-            self._outputs[output.command_id, output.round] = output
-        return collected
-
-    @without_garbage_collection()
-    def build_facts(self, first_round: HostOutput) -> QueryFacts:
-        """Build the host's facts and the topology from all output collected so far.
-
-        Args:
-            first_round: Provides the host's collection state, clock offset and MidoNet generation.
-        """
-        host = {**asdict(first_round), "name": self._host.name, "groups": self._groups, "address": self._address}
-        facts = host_facts.build(self._outputs, host)
-        if facts["host"]:
-            # Report only the host's real groups, not those that were added for the query.
-            facts["host"]["groups"] = [group for group in facts["host"]["groups"] if group in self._host.groups]
-        topology, facts["about"]["topology"] = host_facts.build_subsystem(sources.SUBSYSTEM, self._outputs, host)
-        started = min((output.started for output in self._outputs.values() if output.started), default="")
-        return {**facts, "topology": topology, "started": started}
-
-
-def _read_only_commands(query: InfoQuery, options: HostOptions) -> list[Command]:
-    """Return the query's commands that change nothing on the host, with the limits and exclusions in `options` applied."""
-    command_ids = commands_of(query)
-    return [command for command in loaders.commands_of_run(options) if command.id in command_ids and command.effect == "reads"]
-
-
-def _api_fallback_command_ids(query: InfoQuery) -> set[str]:
-    """Return the IDs of the query's commands that are needed only to get the topology from the API when NSDB cannot be read."""
-    other_subsystems = tuple(name for name in query.subsystems if name != "topology")
-    needed_anyway = commands_of(replace(query, subsystems=other_subsystems))
-    return commands_of(query) - needed_anyway - {topology_readers.NSDB_COMMAND, topology_readers.NEUTRON_COMMAND}
-
-
-def _runs_by_default(command: Command, host_groups: list[str]) -> bool:
-    """Return whether a command runs even if the user did not request its subsystem by name.
-
-    It must be cheap, belong to round 1 unless it waits for parameters, and apply to one of the host's groups. A host without groups counts
-    as a member of all.
-    """
-    if command.cost != "light":
-        return False
-    if 1 not in command.rounds and not command.needs:
-        return False
-    return not host_groups or loaders.runs_on(command, host_groups)
-
-
-def _groups_to_collect(host_groups: list[str], commands: Iterable[Command]) -> list[str]:
-    """Return the groups that the host must be treated as a member of for all the commands to apply to it.
-
-    A host without groups already counts as a member of all, so its list stays empty.
-    """
-    if not host_groups:
-        return []
-    groups = set(host_groups)
-    for command in commands:
-        if not loaders.runs_on(command, host_groups):
-            groups.update(command.groups)
-    return sorted(groups)
-
-
-def commands_of(query: InfoQuery) -> set[str]:
-    """Return the IDs of the commands that an info module runs: all that its subsystems need, except `excluded_commands`."""
-    command_ids = set(query.preparatory_commands)
-    for name in query.subsystems:
-        command_ids.update(DECLARED_SUBSYSTEMS[name].commands, EXTRA_COMMANDS.get(name, ()))
-    return command_ids - set(query.excluded_commands)
-
-
-def _ignore_partial_read(about: CollectionStatus) -> CollectionStatus:
-    """Return a subsystem's collection status without the gap that a partial read of NSDB leaves on purpose."""
-    gaps = [gap for gap in about["gaps"] if gap["text"] != sources.nsdb.ONLY_A_PART]
-    if gaps == about["gaps"]:
-        return about
-    return {**about, "gaps": gaps, "reason": describe(gaps), "cut": about["cut"] if gaps else []}
-
-
-def _ignore_left_out(about: CollectionStatus, left_out: tuple[str, ...]) -> CollectionStatus:
-    """Return a subsystem's collection status without any mention of the commands that the module skipped on purpose.
-
-    The state changes from "partial" to "known" if nothing else is missing and there are no unparsed lines (`unread`).
-
-    Args:
-        left_out: The IDs of the skipped commands.
-    """
-    gaps = [gap for gap in about["gaps"] if gap["kind"] != "not_collected" or gap["command_id"] not in left_out]
-    state = about["state"]
-    if state == "partial" and not gaps and not about["unread"]:
-        state = "known"
-    return {
-        **about,
-        "state": state,
-        "reason": describe(gaps) if about["gaps"] else about["reason"],
-        "gaps": gaps,
-        "evidence": [command_id for command_id in about["evidence"] if command_id not in left_out],
-    }

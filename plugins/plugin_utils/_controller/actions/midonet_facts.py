@@ -4,10 +4,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from typing import Any
-
-from msgspec.structs import replace
 
 from ....module_utils._host.facts import SUBSYSTEMS, CollectionStatus, HostFacts
 from ....module_utils._host.subsets import ARGUMENTS, BINDINGS, names_subsystems, result, wanted_subsystems
@@ -15,7 +13,8 @@ from ..run.errors import UserError, internal_error_result
 from ..schema import Schema, schema_of
 from ..texts import sentence
 from .base import BaseAction, InfoAction
-from .info import QUERIES, InfoQuery, host_facts_of, run_query, validate_arguments, with_reason
+from .info import QUERIES, run_query, validate_arguments, with_reason
+from .info_query import InfoQuery, host_facts_of
 from .query import Query, documented_schema
 
 
@@ -26,7 +25,7 @@ class ActionModule(InfoAction):
         """Return the host's facts or, if the `query` option is set, the value of that JMESPath expression on them."""
         arguments = validate_arguments(self, "midonet_facts", arguments, ARGUMENTS)
         query = Query(arguments["query"], schema()) if arguments["query"] else None
-        task_result = run_module(self, arguments, task_vars)
+        task_result = run_module(self, arguments, task_vars, query.fields() if query else None)
         if "unreachable" in task_result:
             return task_result
         gathered = task_result["ansible_facts"]["midonet"]
@@ -54,10 +53,15 @@ def _merged(earlier: object, gathered: dict[str, Any]) -> dict[str, Any]:
     return {**earlier, **gathered, "about": {**earlier["about"], **gathered["about"]}}
 
 
-def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
+def run_module(
+    action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any], used: Collection[str] | None = None
+) -> dict[str, Any]:
     """Collect the subsystems in `gather_subset`, and return a task result that sets the fact `midonet`.
 
     If the host could not be queried, the result marks it as unreachable.
+
+    Args:
+        used: The only facts that a query uses; None for all.
 
     Raises:
         UserError: `gather_subset` or a midonet_* variable is invalid.
@@ -66,6 +70,8 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         subsystems = wanted_subsystems(arguments["gather_subset"], SUBSYSTEMS)
     except ValueError as error:
         raise UserError(str(error)) from error
+    if used and "about" not in used:
+        subsystems = [name for name in subsystems if name in used]
     is_explicit = names_subsystems(arguments["gather_subset"])
     own_subsystems = tuple(name for name in subsystems if name != BINDINGS)
     facts = host_facts_of(action, task_vars, InfoQuery(own_subsystems), {}, is_explicit=is_explicit)
@@ -73,7 +79,7 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
         return internal_error_result(facts)
     gathered = result(facts, own_subsystems)
     if BINDINGS in subsystems:
-        found = run_query(action, replace(QUERIES["host_bindings_info"], nsdb_scope="own_host"), {}, task_vars)
+        found = run_query(action, QUERIES["host_bindings_info"], {}, task_vars)
         if "unreachable" in found:
             return found
         gathered[BINDINGS], gathered["about"][BINDINGS] = _own_bindings(found)

@@ -21,6 +21,7 @@ from ..schema import Schema, did_you_mean, types_of
 _MODULES = f"{__name__.partition('.plugin_utils.')[0]}.modules"
 # The schema is unknown, so any field is allowed.
 _ANY: Schema = {}
+_Path = tuple[str, ...]
 _SAME_FIELDS = re.compile(r"Same fields as RV\(midonet\.diagnostics\.(\w+)#module:([\w.]+)\)")
 
 
@@ -36,6 +37,12 @@ class Query:
             where = f" at character {position + 1}" if position is not None else ""
             raise UserError(f"query: syntax error{where} of {text!r}; see https://jmespath.org") from error
         _infer_schema(self._expression.parsed, schema)  # only to reject unknown fields
+
+    def fields(self, *parent: str) -> set[str] | None:
+        """Return the fields that the expression uses of the object at this path, or None if it may use all of them, or anything else."""
+        paths: set[_Path] = set()
+        _use(self._expression.parsed, (), len(parent) + 1, paths)
+        return {path[-1] for path in paths} if paths and all(path and path[:-1] == parent for path in paths) else None
 
     def result(self, facts: Mapping[str, Any]) -> dict[str, Any]:
         """Evaluate the expression on a module's facts, and return the task result.
@@ -54,6 +61,32 @@ class Query:
         if incomplete:
             result["about"] = incomplete
         return result
+
+
+def _use(node: Mapping[str, Any], path: _Path, depth: int, used: set[_Path]) -> None:
+    """Add to `used` what a node of a JMESPath syntax tree takes from the value at `path`, as paths of at most `depth` fields."""
+    if (result := _follow(node, path, depth, used)) is not None:
+        used.add(result)
+
+
+def _follow(node: Mapping[str, Any], path: _Path, depth: int, used: set[_Path]) -> _Path | None:
+    """Return the path of a node's result. If it has none, or is deep enough, do the same as _use() and return None."""
+    kind = node["type"]
+    if len(path) == depth:
+        used.add(path)
+    elif kind == "field":
+        return (*path, node["value"])
+    elif kind in ("current", "identity", "index", "slice"):
+        return path
+    elif kind in ("subexpression", "index_expression", "pipe"):
+        result: _Path | None = path
+        for child in node["children"]:
+            result = None if result is None else _follow(child, result, depth, used)
+        return result
+    elif kind != "expref":  # that one, and the right side of a projection, see only the entries of another value
+        for child in node["children"][:1] if kind.endswith("projection") else node["children"]:
+            _use(child, path, depth, used)
+    return None
 
 
 def _incomplete_statuses(about: Mapping[str, Any]) -> Mapping[str, Any]:

@@ -20,7 +20,7 @@ from ..reachability import Matrix, build_matrix
 from ..reachability.draft import draft
 from ..reachability.page import matrix_html
 from ..reachability.spreadsheet import matrix_csv
-from ..run import nova_lookup
+from ..run import nova_lookup, nsdb_partial_read
 from ..run import options as run_options
 from ..run.errors import UserError, internal_error_result
 from ..texts.plain import plain
@@ -38,8 +38,10 @@ from ..topology.traceroute import DropExplainer, Question, Reachability
 from .base import BaseAction, InfoAction
 from .current_run import chosen_cloud
 from .host import open_for_reading
-from .info import InfoQuery, QueryFacts, host_facts_of, validate_arguments
+from .info import validate_arguments
+from .info_query import InfoQuery, QueryFacts, host_facts_of
 from .internals import context
+from .once_per_cloud import once_per_cloud
 from .query import Query, documented_schema
 from .settings import command_line_options
 
@@ -79,10 +81,12 @@ class ActionModule(InfoAction):
         if arguments["project"] and not arguments["dest"]:
             raise UserError("project needs dest, the directory for its file of expectations")
         query = Query(arguments["query"], documented_schema("reachability_info")) if arguments["query"] else None
-        result = run_module(self, arguments, task_vars)
-        if query is None or "unreachable" in result:
-            return result
-        return query.result(result)
+
+        def answer() -> dict[str, Any]:
+            result = run_module(self, arguments, task_vars)
+            return result if query is None or "unreachable" in result else query.result(result)
+
+        return once_per_cloud(self, task_vars, arguments, answer)
 
 
 def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapping[str, Any]) -> dict[str, Any]:
@@ -160,7 +164,7 @@ def _read_topology(action: BaseAction, arguments: Mapping[str, Any], task_vars: 
         query = InfoQuery(
             ("topology",),
             excluded_commands=_UNNEEDED_COMMANDS,
-            user_queries=tuple(user_query.with_vm_ids(directory) for user_query in only_for),
+            nsdb_question=nsdb_partial_read.around_endpoints(user_query.with_vm_ids(directory) for user_query in only_for),
         )
         facts = host_facts_of(action, task_vars, query, arguments)
         if not isinstance(facts, str) and facts["topology"]:

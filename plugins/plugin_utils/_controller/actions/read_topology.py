@@ -22,7 +22,7 @@ from ..record.playbooks import Playbook
 from ..record.record import COLLECTED, Record
 from ..run import nsdb_partial_read, topology_readers
 from ..run import options as run_options
-from ..run.nsdb_files import Accepts, with_shell_prefix
+from ..run.nsdb_files import Accepts
 from ..texts.plain import plain
 from ..topology.model import Topology
 from ..topology.partial_read import UserQuery, needs_whole
@@ -159,9 +159,8 @@ class TopologyReader:
         user_queries = self._user_queries(host, progress) if source == "part" else []
         if source == "part" and not user_queries:
             return
-        commands = [
-            nsdb_partial_read.restrict_to_queries(command, user_queries, listed) for command in host.commands(topology_readers.NSDB_COMMAND)
-        ]
+        question = nsdb_partial_read.around_endpoints(user_queries, listed)
+        commands = [nsdb_partial_read.restrict(command, question) for command in host.commands(topology_readers.NSDB_COMMAND)]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
         is_for_locate_or_trace = bool(user_queries) and not progress.part
@@ -212,7 +211,7 @@ class TopologyReader:
             if any("history" in nsdb_journal.header_of(output) for output in collected.outputs):
                 self._store_snapshot(host, source, collected, progress)
         elif source == "root":
-            for output in host.run([with_shell_prefix("nsdb_question=+root", client_commands[0])]).outputs:
+            for output in host.run([nsdb_partial_read.restrict(client_commands[0], "+root")]).outputs:
                 progress.ensemble.add_root(output)
         else:
             self._read_files_on_server(host.with_double_deadline(), source, progress)

@@ -1,19 +1,20 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Restrict a read of NSDB, and the listing of Neutron before it, to the objects around a query's endpoints.
+"""Restrict a read of NSDB, and the listing of Neutron before it, to what a question is about.
 
 needs_whole() in topology/partial_read.py then decides whether that part is enough.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from ....module_utils._host.collector import nsdb_journal
 from ....module_utils._host.collector.command import Command, Output
 from ..model import UUID
 from ..topology.partial_read import UserQuery
 from ..topology.sources.neutron import PROJECTS
+from ..topology.sources.nsdb import kinds_of_lists
 from .nsdb_files import with_shell_prefix
 from .topology_readers import NSDB_COMMAND
 
@@ -30,28 +31,36 @@ _KIND_OF_COPY = {
 }
 
 
-def restrict_to_queries(command: Command, user_queries: Iterable[UserQuery], listed: Mapping[str, Sequence[str]] | None = None) -> Command:
-    """Return the NSDB command, restricted to the objects around the endpoints of the user's queries.
+def restrict(command: Command, question: str) -> Command:
+    """Return the NSDB command with a question, in the words of read_nsdb.py. Any other command is returned unchanged."""
+    return with_shell_prefix(f"nsdb_question='{question}'", command) if question and command.id == NSDB_COMMAND else command
 
-    The command is returned unchanged if it is not the NSDB command, or if the queries have no names or too many.
+
+def around_endpoints(user_queries: Iterable[UserQuery], listed: Mapping[str, Sequence[str]] | None = None) -> str:
+    """Return the question for the objects around the endpoints of the user's queries; empty if they have no names or too many.
 
     Args:
         listed: The UUIDs that Neutron has listed, by list. NSDB's copies of them are read too, for a comparison.
     """
     names = {name for user_query in user_queries for name in (*user_query.names, *user_query.vm_ids) if name}
-    if command.id != NSDB_COMMAND or not can_search(names):
-        return command
-    question = " ".join([_hex_encode(names), *(_words_for_copies(listed) if listed else ())])
-    return with_shell_prefix(f"nsdb_question='{question}'", command)
+    return " ".join([_hex_encode(names), *(_words_for_copies(listed) if listed else ())]) if can_search(names) else ""
 
 
-def restrict_to_host(command: Command, host_id: str | None) -> Command:
-    """Return the NSDB command, restricted to the list of hosts, the tunnel zones, and the bindings of this host if there is one.
-
-    Unlike restrict_to_queries(), this also works up to 2015.06.
-    """
+def of_host(host_id: str | None) -> str:
+    """Return the question for the list of hosts, the tunnel zones, and the bindings of this host if there is one."""
     # A partial read needs a name, and the reader does not search for this keyword.
-    return with_shell_prefix(f"nsdb_question='{_hex_encode([host_id or 'external'])} +hosts'", command)
+    return f"{_hex_encode([host_id or 'external'])} +hosts"
+
+
+def of_lists(names: Collection[str]) -> str:
+    """Return the question for some lists of the topology, such as "zones"; empty if they need everything."""
+    kinds = kinds_of_lists(names)
+    return "" if kinds is None else f"+only:{','.join(sorted(kinds))}"
+
+
+def of_object(uuid: str) -> str:
+    """Return the question for one object and what refers to it; empty unless `uuid` is one."""
+    return f"+object:{uuid}" if UUID.fullmatch(uuid) else ""
 
 
 def _words_for_copies(listed: Mapping[str, Sequence[str]]) -> list[str]:

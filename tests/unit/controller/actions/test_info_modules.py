@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host import f
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import on_host
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, midonet_facts
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import info, info_query, midonet_facts
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import loaders
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run.errors import UserError
@@ -73,7 +73,7 @@ def test_the_action_group_info_has_all_modules_that_collect():
 
 @pytest.mark.parametrize("name", ["ping_info", "host_bindings_info", "tunnel_zone_info", "zookeeper_info"])
 def test_a_quick_module_starts_no_slow_program(name):
-    command_ids = info.commands_of(info.QUERIES[name])
+    command_ids = info_query.commands_of(info.QUERIES[name])
     scripts = str([command.commands for command in loaders.commands() if command.id in command_ids])
     assert re.findall("mm-dpctl|nodetool|midonet-cli", scripts) == []
 

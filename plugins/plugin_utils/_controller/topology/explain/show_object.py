@@ -25,6 +25,21 @@ def object_by_source(topology: Topology, uuid: str) -> dict[str, Any]:
     }
 
 
+def needs_whole_topology(part: Topology, uuid: str) -> bool:
+    """Return whether the whole topology may show more of an object than the part that was read for it (nsdb_object.py).
+
+    It does if the object was not found, since only the common kinds are looked for. And the role of a bound router port depends on all
+    others.
+    """
+    if not part.is_partial_read:
+        return False
+    catalogs = (part.ports, part.bridges, part.routers, part.chains, part.address_groups, *part.neutron.catalogs.values())
+    is_found = any(uuid in catalog for catalog in catalogs) or uuid in part.rules_by_id
+    shown_ports = [*_router_ports(part, uuid), *filter(None, [part.ports.get(uuid)])]
+    has_bound_router_port = any(port.kind == "router" and port.host_id for port in shown_ports)
+    return not (is_found and part.is_finished_partial_read) or has_bound_router_port or bool(part.broken)
+
+
 def port_state(topology: Topology, uuid: str) -> dict[str, Any] | None:
     """Return the state and binding of a MidoNet port.
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import partial
-from typing import Any
+from typing import Any, ClassVar
 
 from msgspec import Struct
 
@@ -23,6 +23,7 @@ from .decoding import Malformed, decode, is_test_object, list_in, require_type
 from .neutron import decode_neutron_copy
 from .rules import RuleDecoder
 
+NEUTRON_KINDS = "NeutronNetwork NeutronSubnet NeutronRouter NeutronPort FloatingIp SecurityGroup"
 PERSISTENT = 2**31 - 1  # the version of a table entry that was configured rather than learned
 _UNANSWERED = "00:00:00:00:00:00"  # what the reader prints for an ARP request that has had no reply
 _UNKNOWN_OWNER = ""  # the key that group_by() uses in place of None
@@ -63,6 +64,8 @@ class NodeSource:
     """A loader that fills a topology from a ZooKeeper snapshot. Malformed nodes are skipped and recorded in `topology.broken`."""
 
     dialect: Dialect
+    # The kinds of node that a list of the topology is made from, so that it can be read alone. Any other list needs all kinds.
+    kinds_by_list: ClassVar[Mapping[str, str]]
 
     def __init__(self, tree: Tree, topology: Topology, later: LaterTopology | None = None) -> None:
         """Prepare to fill a topology. If the snapshot was rewound from a `later` one, they share the rules of unchanged chains."""

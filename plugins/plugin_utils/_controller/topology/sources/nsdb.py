@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import weakref
 import zlib
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cache
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
@@ -56,6 +56,15 @@ def read(evidence: Evidence) -> Topology | None:
     if snapshot_info.unread or tree.partial_scope:
         evidence.incomplete_commands.add(COMMAND)
     return _build_topology(tree, evidence.stdout(COMMAND))
+
+
+def kinds_of_lists(names: Collection[str]) -> set[str] | None:
+    """Return the kinds of node, of both layouts, that these lists of the topology are made from, or None if they need all kinds."""
+    plain_kinds = {name: catalog.kind.node for name, catalog in Topology().kind_catalogs.items()}
+    layouts = [{**plain_kinds, **loader.kinds_by_list} for loader in _LOADERS_BY_LAYOUT.values()]
+    if not all(name in layout for name in names for layout in layouts):
+        return None
+    return {kind for name in names for layout in layouts for kind in layout[name].split()}
 
 
 def last_known(text: str) -> Topology | None:

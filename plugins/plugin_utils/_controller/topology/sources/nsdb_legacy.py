@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import ClassVar
 
 from .....module_utils._host.parsing.json_text import get_str
 from .....module_utils._host.topology.nsdb_nodes import Node
@@ -35,7 +36,7 @@ from ..model import (
     ZoneMember,
 )
 from .decoding import decode, list_in, require_type
-from .nodes import NodeSource, fill_well_formed, path_part, uuid_of
+from .nodes import NEUTRON_KINDS, NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
 _RULE_KEYS = frozenset(("at", "type", "action", "chainId", "condition", "jumpToChainID", "dnat", "natTargets"))
@@ -45,6 +46,18 @@ class LegacySource(NodeSource):
     """A loader that fills a topology from a snapshot of /midonet/v1."""
 
     dialect = "legacy"
+    kinds_by_list: ClassVar = {
+        "hosts": "Host HostAlive Interface Binding",
+        "zones": "TunnelZone ZoneMember",
+        "bindings": "Port PortActive",
+        "bridges": "Network Dhcp Lease MacEntry VlanMacEntry ArpEntry",
+        "routers": "Router Route LearnedRoute RouterArpEntry",
+        "chains": "Chain RuleList Rule",
+        "test_chains": "Chain",
+        "address_groups": "IPAddrGroup GroupAddress",
+        "port_groups": "PortGroup GroupPort",
+        "neutron": f"{NEUTRON_KINDS} SecurityGroupRule",
+    }
 
     def read_all(self) -> None:
         """Decode the whole snapshot into the topology, and link its objects. Lists whose nodes were cut off stay unread."""

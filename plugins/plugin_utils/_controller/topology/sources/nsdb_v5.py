@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, ClassVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
 from .....module_utils._host.topology.nsdb_nodes import Node, Tree
@@ -50,9 +50,10 @@ from ..model.fields import ip_address, mac_address
 from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
-from .nodes import LaterTopology, NodeSource, Tables, fill_well_formed, path_part, uuid_of
+from .nodes import NEUTRON_KINDS, LaterTopology, NodeSource, Tables, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields
 
+_PORT_KINDS = "Port PortActive BgpStatus"
 _STATE_KINDS = ("HostAlive", "HostState", "PortActive", "BgpStatus", "MemberStatus", "ContainerStatus")
 _RULE_KEYS = frozenset(("at", "type", "action", "condition", "jump_rule_data", "nat_rule_data", "transform_rule_data"))
 _RULE_TYPES = {"JUMP_RULE": "jump", "TRACE_RULE": "trace", "L2TRANSFORM_RULE": "l2_transform"}
@@ -72,10 +73,29 @@ _DEVICE_OWNERS = {
 }
 
 
+def _kinds_of_table(name: str) -> str:
+    return f"{name}Table {name}Entry Old{name}Table Old{name}Entry"
+
+
 class V5Source(NodeSource):
     """A loader that fills a topology from a snapshot of /midonet/zoom/0."""
 
     dialect = "v5"
+    kinds_by_list: ClassVar = {
+        "hosts": "Host HostAlive HostState",
+        "zones": "TunnelZone FloodingProxy",
+        "bindings": _PORT_KINDS,
+        "bridges": f"Network Dhcp OldVlanMacEntry {_kinds_of_table('Mac')} {_kinds_of_table('Arp')}",
+        "routers": f"Router Route LearnedRoute BgpPeer BgpNetwork {_PORT_KINDS} {_kinds_of_table('RouterArp')}",
+        "chains": "Chain Rule",
+        "test_chains": "Chain",
+        "address_groups": "IPAddrGroup",
+        "port_groups": "PortGroup",
+        "neutron": NEUTRON_KINDS,
+        "pool_members": f"PoolMember MemberStatus Pool Router {_PORT_KINDS}",
+        "containers": f"ServiceContainer ContainerStatus {_PORT_KINDS}",
+        "vteps": "Vtep VtepState VtepConfig",
+    }
 
     def __init__(self, tree: Tree, topology: Topology, later: LaterTopology | None = None) -> None:
         """Index the runtime state nodes by (kind, UUID of the reporting host, UUID of the object)."""
