@@ -17,14 +17,13 @@ from unittest import mock
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector import nsdb_journal
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Command, Output
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions import host as task_host
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.host import HostOutput, TaskHost
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.actions.read_topology import TopologyReader
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.run import topology_readers
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.history import as_datetime
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import undo_log
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import nsdb_nodes, undo_log
 
 READER = Path(__file__).resolve().parents[1] / "roles/topology/files/read_nsdb_files.py"
 _MAIN = 'if __name__ == "__main__":'

@@ -124,7 +124,15 @@ _PROOFS = {
 }
 
 # The file under tests/ whose text each filter gets.
-FILTERED = {}
+FILTERED = {
+    "parse_datapath": "golden/data/2015.06/show-04.txt",
+    "parse_flows": "golden/data/2015.06/dump-04.txt",
+    "parse_hosts": "fixtures/mm_ctl/2015.03.txt",
+    "parse_bgp_summary": "fixtures/vtysh/frr_10_summary.txt",
+    "parse_bgp_table": "fixtures/vtysh_rib/frr_8.4_two_gateways.txt",
+    "parse_zookeeper": "fixtures/zookeeper_cons/3.8_leader.txt",
+    "parse_nodetool_status": "fixtures/nodetool_status/nodetool_5.0.txt",
+}
 _FILTERS = {name: Case(f"ansible-playbook {{directory}}/{name}.yml", "localhost", is_new=True) for name in FILTERED}
 
 # These change the cloud, so they come last.

@@ -17,8 +17,9 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.host_facts import facts_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources.nsdb import nsdb_nodes
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from msgspec.structs import replace
 
 from tests.support import strict
 from tests.support.records import unpack
@@ -60,7 +61,7 @@ def without_each_kind(record: Record) -> Iterator[tuple[str, Topology]]:
     parsed = nsdb_nodes.parse(record.outputs(Analysis(record).topology.origin.host)["topology.nsdb", 1].stdout)
     tree = parsed.data
     for kind in filter(tree.nodes.get, tree.nodes):
-        without = tree._replace(nodes={**tree.nodes, kind: []}, node_counts={**tree.node_counts, kind: 0})
+        without = replace(tree, nodes={**tree.nodes, kind: []}, node_counts={**tree.node_counts, kind: 0})
         with mock.patch.object(nsdb_nodes, "parse", return_value=type(parsed)(parsed.state, without)):
             yield kind, Analysis.open(record.path).topology
 

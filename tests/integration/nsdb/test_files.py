@@ -18,8 +18,8 @@ import nsdb_from_files
 import pytest
 import zookeeper_server
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.sources import read_program
-from ansible_collections.midonet.diagnostics.plugins.module_utils._host.topology import nsdb_nodes
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.explain import events
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.sources import nsdb_nodes
 from formats.nsdb import Node
 from nsdb_from_files import Member, read, read_copy
 from zookeeper_server import CREATE, DELETE, SET_DATA, Write

@@ -17,8 +17,8 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.
 from tests.support import TESTS
 
 FIXTURES = TESTS / "fixtures"
-PACKAGE = "ansible_collections.midonet.diagnostics.plugins.module_utils._host."
 HOST = TESTS.parent / "plugins/module_utils/_host"
+NSDB_PARSER = TESTS.parent / "plugins/plugin_utils/_controller/topology/sources/nsdb_nodes.py"
 DOMAINS = ["services", *sorted(role.name for role in (TESTS.parent / "roles").iterdir())]
 
 Parse = Callable[[str], Parsed[Any]]
@@ -27,7 +27,9 @@ Name = tuple[str, str]
 
 def _parsers_in(path: Path) -> dict[str, Parse]:
     """Return a module's `parse*` functions that require only a text, without their caching wrappers."""
-    module = importlib.import_module(f"{PACKAGE}{path.parent.name}.{path.stem}")
+    module = importlib.import_module(
+        ".".join(["ansible_collections.midonet.diagnostics", *path.relative_to(TESTS.parent).with_suffix("").parts])
+    )
     found = {}
     for name, member in inspect.getmembers(module, lambda member: inspect.isfunction(inspect.unwrap(member))):
         function = inspect.unwrap(member)
@@ -48,8 +50,7 @@ def _name_of(path: Path, function: str) -> Name:
 
 _FOUND = [
     (_name_of(path, name), path, function)
-    for domain in DOMAINS
-    for path in sorted(HOST.glob(f"{domain}/[a-z]*.py"))
+    for path in [*(path for domain in DOMAINS for path in sorted(HOST.glob(f"{domain}/[a-z]*.py"))), NSDB_PARSER]
     for name, function in _parsers_in(path).items()
 ]
 FILES = {tool: path for (tool, _name), path, _function in _FOUND}

@@ -31,6 +31,8 @@ from ....module_utils._host.connectivity.probe_resources import ID_PREFIX
 from .. import COLLECTION
 from .as_numbers import AsAliases
 
+# No name or address contains it. So a text is split there, and each of the strings that JSON repeats is searched only once.
+_QUOTE = '"'
 _HEX = "[0-9a-fA-F]"
 # The start of a word, including after an escape in JSON, such as that of a newline.
 _BEGIN = rf"(?:(?<![^\W_])|(?<=\\[nrt])|(?<=\\u{_HEX}{{4}}))"
@@ -147,9 +149,9 @@ class Aliases:
         self._as_aliases.scan(text)
         for alternatives in _LINK.findall(text):
             self._interface_names.update(filter(None, alternatives))
-        for match in _NAME_IN_CONTEXT.finditer(text):
-            name = match[match.lastindex or 0]  # each alternative of the pattern has one group
+        for name in {match[match.lastindex or 0] for match in _NAME_IN_CONTEXT.finditer(text)}:  # each alternative has one group
             self._other_names.update(_identifying_words(name))
+        text = _QUOTE.join(set(text.split(_QUOTE)))
         self._short_ids.update(match[0][:8].lower() for match in _ANY_UUID.finditer(text))
         for address, length in set(_NETWORK.findall(text)):
             self._address_aliases.note_network(address, length)
@@ -165,9 +167,11 @@ class Aliases:
             self._as_aliases.assign()
             self.originals_by_alias |= {f"AS{alias}": f"AS{number}" for number, alias in self._as_aliases.aliases.items()}
             self._are_aliases_assigned = True
-        text = _unescaped(text)
-        text = re.sub(self._pattern_for(text), partial(self._replace, _Columns()), text)
-        text = self._as_aliases.rewrite(text)  # after the names, which may contain one
+        pieces = _unescaped(text).split(_QUOTE)
+        distinct = dict.fromkeys(pieces)
+        pattern = re.compile(self._pattern_for(_QUOTE.join(distinct)))
+        rewritten = {piece: pattern.sub(partial(self._replace, _Columns()), piece) for piece in distinct}
+        text = self._as_aliases.rewrite(_QUOTE.join(map(rewritten.__getitem__, pieces)))  # after the names, which may contain one
         # chrony repeats its source's address in hexadecimal, so derive that again from the alias.
         return _CHRONY_REFERENCE_ID.sub(_address_in_hex, text)
 

@@ -12,12 +12,11 @@ from msgspec import Struct
 
 from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.parsing.json_text import get_objects, get_str, get_strings
-from .....module_utils._host.topology.nsdb_nodes import Node
 from ...grouping import group_by
 from ...model import UUID
 from ...texts import field_label, switch_state
 from ..model import Topology
-from ..model.history import History, Transaction, Write
+from ..model.history import History, Node, Transaction, Write
 from ..sources.nodes import PERSISTENT, uuid_of
 from ..sources.undo_log import TABLE_ROW_KINDS
 from . import names

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Container
 from typing import Any
 
 from ..model import NeutronObjects, Port, Rule, Topology
@@ -33,8 +34,8 @@ def needs_whole_topology(part: Topology, uuid: str) -> bool:
     """
     if not part.is_partial_read:
         return False
-    catalogs = (part.ports, part.bridges, part.routers, part.chains, part.address_groups, *part.neutron.catalogs.values())
-    is_found = any(uuid in catalog for catalog in catalogs) or uuid in part.rules_by_id
+    catalogs: list[Container[str]] = [part.ports, part.bridges, part.routers, part.chains, part.address_groups, part.rules_by_id]
+    is_found = any(uuid in catalog for catalog in (*catalogs, *part.neutron.catalogs.values()))
     shown_ports = [*_router_ports(part, uuid), *filter(None, [part.ports.get(uuid)])]
     has_bound_router_port = any(port.kind == "router" and port.host_id for port in shown_ports)
     return not (is_found and part.is_finished_partial_read) or has_bound_router_port or bool(part.broken)

@@ -7,12 +7,14 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from datetime import UTC, datetime
 from functools import cached_property
+from typing import Any
 
 from msgspec import Struct
 
-from .....module_utils._host.topology.nsdb_nodes import Node
 from .chains import Rule
 from .neutron import NeutronObjects
+
+Node = dict[str, Any]  # the decoded fields of a ZooKeeper node
 
 
 class Since(Struct, frozen=True):

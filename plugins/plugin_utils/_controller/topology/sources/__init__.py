@@ -3,7 +3,8 @@
 """Build the topology model from one host's collected output. Start with build(), a fact builder like those of _host/facts.
 
 Modules:
-    nsdb: Reads a ZooKeeper snapshot. nsdb_v5 and nsdb_legacy handle the two layouts, and nodes has their base class.
+    nsdb_nodes: Parses a ZooKeeper snapshot.
+    nsdb: Reads it. nsdb_v5 and nsdb_legacy handle the two layouts, and nodes has their base class.
     undo_log: Reconstructs the writes that led to a snapshot.
     api: Reads the responses of MidoNet's REST API.
     neutron: Reads Neutron's own lists, and MidoNet's copy of them.

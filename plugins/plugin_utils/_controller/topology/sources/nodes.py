@@ -14,13 +14,14 @@ from typing import Any, ClassVar
 
 from msgspec import Struct
 
-from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ...grouping import group_by
 from ..model import ArpEntry, BrokenObject, Chain, MacEntry, PartialCatalog, PartialListing, RouterArpEntry, Rule, Topology
 from ..model.fields import Dialect
+from ..model.history import Node
 from ..model.kinds import KindCatalog
 from .decoding import Malformed, decode, is_test_object, list_in, require_type
 from .neutron import decode_neutron_copy
+from .nsdb_nodes import Tree
 from .rules import RuleDecoder
 
 NEUTRON_KINDS = "NeutronNetwork NeutronSubnet NeutronRouter NeutronPort FloatingIp SecurityGroup"

@@ -9,15 +9,16 @@ import zlib
 from collections.abc import Collection, Iterator
 from functools import cache
 
+from msgspec.structs import replace
+
 from .....module_utils._host.connectivity.probe_resources import has_test_id
 from .....module_utils._host.evidence import Evidence
 from .....module_utils._host.parsing.json_text import get_int, get_str
-from .....module_utils._host.topology import nsdb_nodes
 from ..model import BrokenObject, Change, NeutronObjects, Origin, Rule, SnapshotInfo, Topology
-from ..model.history import History
+from ..model.history import History, Node
 from ..model.port_roles import assign_roles
 from ..model.releases import SINCE_5, UP_TO_2015
-from . import undo_log
+from . import nsdb_nodes, undo_log
 from .decoding import Malformed
 from .nodes import LaterTopology, NodeSource, uuid_of
 from .nsdb_legacy import LegacySource
@@ -125,7 +126,7 @@ def _build_history(loader: NodeSource, text: str) -> History[Topology] | None:
     # The parsed nodes take hundreds of megabytes, and few runs need an earlier topology. Keep only the compressed text.
     compressed_text = zlib.compress(text.encode("utf-8", "surrogatepass"), zlib.Z_BEST_SPEED)
     source_class = _LOADERS_BY_LAYOUT[str(tree.generation)]
-    empty_tree = tree._replace(nodes={}, node_counts=dict.fromkeys(tree.node_counts, 0))
+    empty_tree = replace(tree, nodes={}, node_counts=dict.fromkeys(tree.node_counts, 0))
     source = source_class(empty_tree, topology)  # only decodes single rules, so it needs no nodes
 
     @cache
@@ -144,7 +145,7 @@ def _build_history(loader: NodeSource, text: str) -> History[Topology] | None:
         earlier.directory = topology.directory
         return earlier
 
-    def decode_rule(node: nsdb_nodes.Node) -> Rule | None:
+    def decode_rule(node: Node) -> Rule | None:
         """Decode a rule's node independently of any chain, or return None if it is malformed."""
         if "malformed" in node:
             return None
@@ -153,12 +154,12 @@ def _build_history(loader: NodeSource, text: str) -> History[Topology] | None:
         except Malformed:
             return None
 
-    def decode_copy(kind: str, node: nsdb_nodes.Node | None) -> NeutronObjects | None:
+    def decode_copy(kind: str, node: Node | None) -> NeutronObjects | None:
         """Decode one node, or none, as all of MidoNet's copy. Return None if it is of another kind, or malformed."""
         if not kind.startswith(NEUTRON_CLASSES):
             return None
         single = Topology()
-        source_class(empty_tree._replace(nodes={kind: [node] if node else []}), single).fill_neutron_copy()
+        source_class(replace(empty_tree, nodes={kind: [node] if node else []}), single).fill_neutron_copy()
         return None if any(objects.malformed for objects in single.neutron.catalogs.values()) else single.neutron
 
     return History(

@@ -8,7 +8,6 @@ from functools import partial
 from typing import ClassVar
 
 from .....module_utils._host.parsing.json_text import get_str
-from .....module_utils._host.topology.nsdb_nodes import Node
 from ...grouping import group_by
 from ..model import (
     BgpNetwork,
@@ -35,6 +34,7 @@ from ..model import (
     Zone,
     ZoneMember,
 )
+from ..model.history import Node
 from .decoding import decode, list_in, require_type
 from .nodes import NEUTRON_KINDS, NodeSource, fill_well_formed, path_part, uuid_of
 from .rules import raw_condition_fields

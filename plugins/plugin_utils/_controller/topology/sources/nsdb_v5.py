@@ -13,7 +13,6 @@ from functools import cached_property, partial
 from typing import Any, ClassVar
 
 from .....module_utils._host.parsing.json_text import get_str, get_strings
-from .....module_utils._host.topology.nsdb_nodes import Node, Tree
 from ...grouping import group_by
 from ...network.ip import is_in_network, is_ipv4, parse_network
 from ..model import (
@@ -47,10 +46,12 @@ from ..model import (
     ZoneMember,
 )
 from ..model.fields import ip_address, mac_address
+from ..model.history import Node
 from ..model.kinds import KindCatalog
 from . import neutron
 from .decoding import Malformed, decode, list_in, require_type
 from .nodes import NEUTRON_KINDS, LaterTopology, NodeSource, Tables, fill_well_formed, path_part, uuid_of
+from .nsdb_nodes import Tree
 from .rules import raw_condition_fields
 
 _PORT_KINDS = "Port PortActive BgpStatus"

@@ -11,8 +11,8 @@ from typing import Annotated, Any
 import msgspec
 from msgspec import Struct
 
-from .....module_utils._host.topology.nsdb_nodes import Node, Tree
-from ..model.history import Transaction, Write
+from ..model.history import Node, Transaction, Write
+from .nsdb_nodes import Tree
 
 # The component that made a write, by its value in MidoNet's ZoomOwner.
 WRITERS = {0x101: "api", 0x102: "neutron", 0x103: "containers", 0x201: "binding", 0x202: "health_monitor"}
@@ -96,7 +96,7 @@ class _WorkingCopy:
         for kind, by_identity in self._by_kind.items():
             changed[kind] = [node for identity in sorted(by_identity) for node in by_identity[identity]]
         listed = self._tree.node_counts | {kind: len(nodes) for kind, nodes in changed.items()}
-        return self._tree._replace(nodes=self._tree.nodes | changed | {"changes": []}, node_counts=listed, history=None)
+        return replace(self._tree, nodes=self._tree.nodes | changed | {"changes": []}, node_counts=listed, history=None)
 
 
 def transactions(tree: Tree) -> tuple[Span, list[Transaction]] | None:
@@ -109,7 +109,7 @@ def transactions(tree: Tree) -> tuple[Span, list[Transaction]] | None:
         span = msgspec.convert(tree.history, Span)
         entries = msgspec.convert(tree.nodes.get("history", []), list[_Entry])
         history = _undo_all(_WorkingCopy(tree), [entry for entry in entries if entry.zxid > span.after])
-    except (msgspec.ValidationError, LookupError, TypeError, UnicodeError):
+    except msgspec.ValidationError, LookupError, TypeError, UnicodeError:
         return None
     return (span, history) if len(entries) == span.size else None
 

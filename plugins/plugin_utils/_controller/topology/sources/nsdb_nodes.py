@@ -14,19 +14,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
-import sys
-from typing import Any, Dict, NamedTuple
 
-from ..parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
-from ..parsing.lines import outcome
-from ..parsing.parsed import Parsed, UnparsedLine
-from ..parsing.sections import Section, sections
+import msgspec
+from msgspec import Struct
 
-Node = Dict[str, Any]
+from .....module_utils._host.parsing.json_text import get_int, get_object, get_objects, get_str, get_strings
+from .....module_utils._host.parsing.lines import outcome
+from .....module_utils._host.parsing.parsed import Parsed, UnparsedLine
+from .....module_utils._host.parsing.sections import Section, sections
+from ..model.history import Node
 
 
-class ReadScope(NamedTuple):
+class ReadScope(Struct, frozen=True):
     """The scope of a partial read of NSDB, which starts from the ports that one query is about.
 
     Attributes:
@@ -42,7 +43,7 @@ class ReadScope(NamedTuple):
     searched_names: frozenset[str]
 
 
-class Tree(NamedTuple):
+class Tree(Struct, frozen=True):
     """The nodes that were read from ZooKeeper, with details of the read.
 
     Attributes:
@@ -139,20 +140,8 @@ def _is_node(value: object) -> bool:
 
 def _decode(text: str) -> object:
     """Decode a JSON text, or return None if it is malformed or nests too deeply."""
-    try:
-        return json.loads(text, object_hook=_intern_strings)
-    except (ValueError, RecursionError):
-        return None
-
-
-def _intern_strings(node: Node) -> Node:
-    """Intern the strings of a JSON object in place, and return the object.
-
-    Keeping one copy of each repeated word and UUID saves a seventh of a large topology's memory.
-    """
-    for key, value in node.items():
-        if isinstance(value, str):
-            node[key] = sys.intern(value)
-        elif isinstance(value, list):
-            node[key] = [sys.intern(entry) if isinstance(entry, str) else entry for entry in value]
-    return node
+    with contextlib.suppress(ValueError, RecursionError):
+        return msgspec.json.decode(text)
+    with contextlib.suppress(ValueError, RecursionError):
+        return json.loads(text)  # slower, but it accepts the lone surrogates that a name may have
+    return None
