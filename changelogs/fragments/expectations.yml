@@ -6,6 +6,9 @@ minor_changes:
   - A misspelt VM, project, network or security group in an expectation gets a suggestion.
   - A change to a security group names its rule as in "an ingress rule for tcp/80".
 bugfixes:
+  - An expectation from ``internet`` to the private address of a VM with a floating IP is not verified, where ``blocked`` was always met.
+    Name the VM or its floating IP instead.
+  - An incident is not called fixed if one of its expectations was only deleted from the file.
   - A broken expectation names only the pairs of source and destination that break it.
   - The fix of a broken expectation covers all its sources, destinations and services, and adds no rule to a group with other members.
   - The command that confirms a fix has the expectations, waivers, checks and thresholds that ``analyse`` or ``merge`` was given. It also has a

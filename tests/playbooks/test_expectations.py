@@ -233,6 +233,12 @@ def test_entries_that_one_rule_breaks_share_an_incident_until_the_last_is_met_or
     assert timer.run("ha-healthy", SHOP, partner) == set()
 
 
+def test_a_shared_incident_is_not_fixed_by_meeting_one_entry_and_deleting_the_other(timer: Timer) -> None:
+    timer.run("ha-healthy-2", SHOP, {**SHOP, "name": "partner", "from": "198.18.0.0/24"})
+    assert timer.run("ha-healthy", SHOP) == set()
+    assert "gone: 2 expectations" in timer.screen and "fixed: " not in timer.screen, timer.screen
+
+
 @pytest.mark.parametrize("other", [PRIVATE, {**SHOP, "expect": "blocked"}], ids=["deleted", "edited"])
 def test_only_the_timers_own_file_can_give_up_an_expectation(timer: Timer, other: dict[str, Any]) -> None:
     first = timer.run("ha-healthy-2", SHOP)

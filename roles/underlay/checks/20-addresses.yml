@@ -107,7 +107,7 @@ checks:
       other_hosts: others
       group_by: key
     explains:
-      - checks: [underlay.ping.server]
+      - checks: [underlay.ping.server, underlay.mtu.server, underlay.mtu.path]
         join: pair
         because: Replies alternate between the two owners of the address.
       - checks: [overlay.tunnel.delivery, overlay.tunnel.destination]

@@ -192,6 +192,14 @@ def test_the_file_can_give_the_addresses_of_idle_vms():
     assert states("static-healthy-idle", "10.40.1.11@tap-web1", "10.40.1.12@tap-web2", "tcp/80") == ("holds", "broken")
 
 
+def test_the_private_address_of_a_public_vm_does_not_pass_for_blocked():
+    topology = real_topology("ha-healthy")
+    private = next(port.addresses[0] for port in topology.neutron.ports.values() if port.name == "shop1")
+    assert states(topology, "internet", "shop1", "tcp/80") == ("holds", "broken")
+    assert states(topology, "internet", private, "tcp/80") == ("unknown", "unknown")
+    assert "Name the VM, or " in result(topology, "internet", private, "blocked").fix
+
+
 # ---- hand-made clouds
 
 

@@ -11,7 +11,7 @@ from functools import cache, cached_property
 from msgspec import Struct
 
 from ..network.endpoint import EXTERNAL
-from ..network.ip import PRIVATE_NETWORKS, is_ipv4, is_ipv4_address, overlap
+from ..network.ip import PRIVATE_NETWORKS, is_ipv4, is_ipv4_address, is_within, overlap
 from ..network.packet import CLIENT_PORT
 from ..network.service import PING
 from ..topology.announcements import is_peer_of
@@ -82,6 +82,10 @@ class ConnectionSets:
             yield Undecided(f"{address} belongs to no VM, so it cannot be a source", fix="Name the VMs that send.")
         vms = self._addressed_vms(sources.members)
         wanted = self.services_of(expectation)
+        for doubt in _private_destinations(sources, destinations):
+            if expectation.must_reach:
+                raise doubt
+            yield doubt
         if expectation.must_reach:
             yield from self._required_of_vms(vms, destinations, wanted)
             yield from self._required_of_outside(sources, destinations, wanted)
@@ -343,3 +347,14 @@ def _named_address(port: ResolvedEndpoint) -> str:
 def _other_addresses(members: Iterable[Member]) -> list[str]:
     """Return the addresses among the members that no VM has."""
     return [_named_address(port) for member in members for port in member if port["kind"] != "vm"]
+
+
+def _private_destinations(sources: End, destinations: End) -> Iterator[Undecided]:
+    """Yield a doubt for each VM that is named by an address which the internet cannot use, although it has a floating IP."""
+    if any(term.kind == "internet" for term in sources.external):
+        for port in destinations.vm_ports:
+            address, floating = port["asked"], port["floating"]
+            if floating and is_ipv4_address(address) and address in port["addresses"] and is_within(address, PRIVATE_NETWORKS):
+                yield Undecided(
+                    f"{address} is private: the internet reaches its VM at {floating[0]}", fix=f"Name the VM, or {floating[0]}, instead."
+                )

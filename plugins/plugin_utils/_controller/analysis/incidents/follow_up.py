@@ -77,6 +77,9 @@ class Recheck:
         """Check each root of an incident on its own, so that a fix on one host does not end the fault of another that is silent."""
         results = {root.key: self._result(root, incident) for root in incident.roots}
         overall = min(results.values(), key=lambda result: _PRECEDENCE.index(result.outcome))
+        if overall.outcome == "fixed":  # the title may name an expectation that was given up, and is still broken
+            given_up = (result for (check, _subject), result in results.items() if check == EXPECTATIONS_CHECK and result.outcome == "gone")
+            overall = next(given_up, overall)
         return FollowUp(
             overall.outcome,
             plain.shorten(with_labels(overall.reason), _MAX_REASON_LENGTH),

@@ -10,6 +10,7 @@ from typing import Annotated, Any
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
 from ..model.history import Node, Transaction, Write
 from .nsdb_nodes import Tree
