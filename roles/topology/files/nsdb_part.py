@@ -47,10 +47,12 @@ class PartialSnapshot(object):
         names: The endpoints as the user named them, such as addresses, names or UUIDs.
         copies: Further copies of Neutron's objects to read: by kind, their UUIDs, or None for all.
         with_uplinks: Read the uplinks and the paths from them too.
+        with_fleet: Read what the checks of a fleet need to know about the hosts that are not named.
     """
 
-    def __init__(self, journal, tree, names, copies, with_uplinks=True):
+    def __init__(self, journal, tree, names, copies, with_uplinks=True, with_fleet=False):
         self.with_uplinks = with_uplinks
+        self.with_fleet = with_fleet
         self.copies = copies
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
@@ -103,12 +105,22 @@ class PartialSnapshot(object):
             hosts = objects.get("Host", named_hosts.union(texts_in(endpoints + uplinks, "host_id")))
             objects.get("Port", texts_in(hosts, "port_ids"))
         self.print_ports_of_taps(named_hosts)
+        if self.with_fleet:
+            self.print_fleet()
         objects.print_states(objects.printed["Port"].values())
         for kind_name, related in SERVICES.items():
             if objects.printed[kind_name]:
                 self.print_whole(related)
         self.print_copies()
         self.is_finished = True
+
+    def print_fleet(self):
+        """Print the ports of the dead hosts, and the service containers with their ports."""
+        printed = self.objects.printed
+        dead_hosts = [host for uuid, host in printed["Host"].items() if uuid + "/" + uuid not in printed["HostAlive"]]
+        self.print_whole(["ServiceContainer"])
+        containers = list(printed["ServiceContainer"].values())
+        self.objects.get("Port", texts_in(dead_hosts, "port_ids") + texts_in(containers, "port_id"))
 
     def print_copies(self):
         """Print the wanted copies of Neutron's objects, but not what they refer to."""

@@ -11,6 +11,7 @@ NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are
 +copies     in a partial read, read all copies of Neutron's objects too
 +KIND:UUID,... in a partial read, read these copies too
 +hosts      in both generations, read only the hosts, the tunnel zones, and the bindings of the hosts whose UUIDs are among the names
++fleet      in a partial read, read the ports of dead hosts and of service containers too
 +only:KIND,... in both generations, read only the nodes of these kinds, without the times of their last changes
             Without a kind, print only when the topology was created, which tells one cloud from another
 +object:UUID in 5.x, read only this object and what refers to it
@@ -44,6 +45,7 @@ ONLY_HOSTS = "+hosts"
 ONLY_KINDS = "+only"
 ONLY_OBJECT = "+object"
 ONLY_ROOT = "+root"
+WITH_FLEET = "+fleet"
 WITH_COPIES = "+copies"
 
 
@@ -103,7 +105,8 @@ class Reader(object):
             self.snapshot.withdraw()
         if ONLY_OBJECT in self.words:
             return ObjectSnapshot(self.journal, tree, self.words[ONLY_OBJECT], {})
-        return PartialSnapshot(self.journal, tree, self.names, wanted_copies(self.words), with_uplinks=ONLY_HOSTS not in self.words)
+        with_uplinks, with_fleet = ONLY_HOSTS not in self.words, WITH_FLEET in self.words
+        return PartialSnapshot(self.journal, tree, self.names, wanted_copies(self.words), with_uplinks, with_fleet)
 
 
 def wanted_copies(words):
