@@ -8,10 +8,11 @@ bindings and taps, but not their paths.
 """
 
 from nsdb_fields import KINDS_IN_EVERY_PART
-from nsdb_kinds import V5_BY_NAME
+from nsdb_kinds import NEUTRON, V5_BY_NAME
 from nsdb_objects import Batch, Objects, is_uuid, texts_in
-from nsdb_search import IPV4, Search, covers, names_in
+from nsdb_search import IPV4, Search, names_in, network_of
 
+ONLY_HOSTS = "+hosts"
 WHOLE_KINDS = ("Host", "HostAlive", "TunnelZone") + KINDS_IN_EVERY_PART
 # If the snapshot has an object of the kind in the key, all nodes of the kinds in the value are read.
 SERVICES = {
@@ -45,20 +46,18 @@ class PartialSnapshot(object):
 
     Args:
         names: The endpoints as the user named them, such as addresses, names or UUIDs.
-        copies: Further copies of Neutron's objects to read: by kind, their UUIDs, or None for all.
-        with_uplinks: Read the uplinks and the paths from them too.
-        with_fleet: Read what the checks of a fleet need to know about the hosts that are not named.
+        words: The other words of the query, which read_nsdb.py describes, each with the list after its colon.
     """
 
-    def __init__(self, journal, tree, names, copies, with_uplinks=True, with_fleet=False):
-        self.with_uplinks = with_uplinks
-        self.with_fleet = with_fleet
-        self.copies = copies
+    def __init__(self, journal, tree, names, words):
+        self.words = words
         self.objects = Objects(journal, tree)
         self.question = {name.strip().lower() for name in names}
         self.names = set(map(name_to_search, self.question))
         targets = (name.partition("@")[0] for name in self.question)
         self.addresses = set(filter(IPV4.match, targets)) | {METADATA_ADDRESS}  # where packets may be going
+        self.addresses.update(words.get("+to", ()))
+        self.networks = {}  # of those addresses, by their number and a prefix length
         self.bridges = {}  # the bridges that packets may enter, by UUID
         self.routers = {}
         # The UUIDs of the devices whose ports were all read, and the names of the kinds whose nodes were all read.
@@ -94,8 +93,9 @@ class PartialSnapshot(object):
         endpoints = self.print_candidates(search.found)
         self.print_interfaces(endpoints)
         if len(endpoints) <= MAX_PORTS_PER_NAME * len(self.names):
+            endpoints += objects.get("Port", texts_in(objects.get("Host", self.words.get("+paths", ())), "port_ids"))
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
-            uplinks = objects.get("Port", search.uplinks(bound_ports) if self.with_uplinks else ())
+            uplinks = objects.get("Port", () if ONLY_HOSTS in self.words else search.uplinks(bound_ports))
             self.follow_paths(endpoints, uplinks)
             self.print_remote_members(endpoints)
             self.print_interfaces(uplinks)
@@ -105,7 +105,7 @@ class PartialSnapshot(object):
             hosts = objects.get("Host", named_hosts.union(texts_in(endpoints + uplinks, "host_id")))
             objects.get("Port", texts_in(hosts, "port_ids"))
         self.print_ports_of_taps(named_hosts)
-        if self.with_fleet:
+        if "+fleet" in self.words:
             self.print_fleet()
         objects.print_states(objects.printed["Port"].values())
         for kind_name, related in SERVICES.items():
@@ -124,11 +124,11 @@ class PartialSnapshot(object):
 
     def print_copies(self):
         """Print the wanted copies of Neutron's objects, but not what they refer to."""
-        for kind_name, uuids in sorted(self.copies.items()):
-            if uuids is None:
+        for kind_name, _folder, _classes, _others in NEUTRON:
+            if "+copies" in self.words:
                 self.print_whole([kind_name])
             else:
-                self.objects.print_batch(Batch(kind_name, uuids, is_needed=True))
+                self.objects.print_batch(Batch(kind_name, self.words.get("+" + kind_name, ()), is_needed=True))
 
     def print_remote_members(self, endpoints):
         """Print Neutron's copies of the ports that these ports' security groups admit as members of a remote group."""
@@ -263,4 +263,12 @@ class PartialSnapshot(object):
 
     def may_match(self, prefixes):
         """Return whether any of these prefixes contains an address whose path is being followed. An empty list matches everything."""
-        return not prefixes or any(covers(prefix, address) for prefix in prefixes for address in self.addresses)
+        return not prefixes or any(map(self.has_address_in, prefixes))
+
+    def has_address_in(self, prefix):
+        """Return whether a prefix contains an address whose path is being followed. The sampled flows of a host add hundreds."""
+        network, _slash, length = prefix.partition("/")
+        key = len(self.addresses), length
+        if key not in self.networks:
+            self.networks[key] = {network_of(address, length) for address in self.addresses} - {None}
+        return network_of(network, length) in self.networks[key]

@@ -26,14 +26,19 @@ NAMING_FIELDS = {
 PREFIX_FIELDS = {"Dhcp": "subnet_address", "NeutronSubnet": "cidr", "NeutronRouter": "destination"}
 
 
+def network_of(address, length):
+    """Return the first bits of an IPv4 address as a number, or None if it is invalid. `length` is text, and empty for all 32."""
+    try:
+        return struct.unpack(">I", socket.inet_aton(address))[0] >> (32 - int(length or 32))
+    except (EnvironmentError, TypeError, ValueError):
+        return None
+
+
 def covers(prefix, address):
     """Return whether an IPv4 prefix such as "10.0.0.0/24" contains an address. Return False if either is not valid IPv4."""
     network, _slash, length = prefix.partition("/")
-    try:
-        network_bits, address_bits = struct.unpack(">2I", socket.inet_aton(network) + socket.inet_aton(address))
-        return (network_bits ^ address_bits) >> (32 - int(length or 32)) == 0
-    except (EnvironmentError, TypeError, ValueError):
-        return False
+    bits = network_of(network, length)
+    return bits is not None and bits == network_of(address, length)
 
 
 def names_in(kind_name, fields):

@@ -12,6 +12,8 @@ NAME...     the endpoints of a user's query, as UTF-8 in hexadecimal. If any are
 +KIND:UUID,... in a partial read, read these copies too
 +hosts      in both generations, read only the hosts, the tunnel zones, and the bindings of the hosts whose UUIDs are among the names
 +fleet      in a partial read, read the ports of dead hosts and of service containers too
++paths:UUID,... in a partial read, take the ports of these hosts as endpoints too
++to:ADDRESS,... in a partial read, follow the paths to these addresses too
 +only:KIND,... in both generations, read only the nodes of these kinds, without the times of their last changes
             Without a kind, print only when the topology was created, which tells one cloud from another
 +object:UUID in 5.x, read only this object and what refers to it
@@ -31,22 +33,18 @@ import struct
 import sys
 import time
 
-from nsdb_kinds import NEUTRON
 from nsdb_object import ObjectSnapshot
 from nsdb_output import INCOMPLETE, NEEDS_MORE_TIME, Journal, give_up
-from nsdb_part import PartialSnapshot
+from nsdb_part import ONLY_HOSTS, PartialSnapshot
 from nsdb_servers import by_preference, why_unfit
 from nsdb_tree import Tree
 from nsdb_whole import FullSnapshot, NeedsMoreTime
 from zookeeper_client import ZooKeeper, setting
 from zookeeper_config import ONLY_TLS, own_config
 
-ONLY_HOSTS = "+hosts"
 ONLY_KINDS = "+only"
 ONLY_OBJECT = "+object"
 ONLY_ROOT = "+root"
-WITH_FLEET = "+fleet"
-WITH_COPIES = "+copies"
 
 
 class Reader(object):
@@ -105,16 +103,7 @@ class Reader(object):
             self.snapshot.withdraw()
         if ONLY_OBJECT in self.words:
             return ObjectSnapshot(self.journal, tree, self.words[ONLY_OBJECT], {})
-        with_uplinks, with_fleet = ONLY_HOSTS not in self.words, WITH_FLEET in self.words
-        return PartialSnapshot(self.journal, tree, self.names, wanted_copies(self.words), with_uplinks, with_fleet)
-
-
-def wanted_copies(words):
-    """Return {kind: UUIDs, or None for all} for the copies of Neutron's objects that the words of a query ask for."""
-    kind_names = [name for name, _folder, _classes, _others in NEUTRON]
-    if WITH_COPIES in words:
-        return dict.fromkeys(kind_names)
-    return {name: words["+" + name] for name in kind_names if "+" + name in words}
+        return PartialSnapshot(self.journal, tree, self.names, self.words)
 
 
 def main(seconds, own_server="", generation="-", *query):

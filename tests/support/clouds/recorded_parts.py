@@ -94,7 +94,7 @@ def part_of(snapshot: Output, question: str) -> Output:
         time=SimpleNamespace(time=lambda: recorded.time_s or 0),
     )
     with contextlib.redirect_stdout(io.StringIO()) as journal:
-        assert reader["main"]("60", "192.0.2.1:2181", "v5", *question.split()) == 0
+        assert reader["main"]("60", recorded.server or "192.0.2.1:2181", "v5", *question.split()) == 0
     part = nsdb_journal.unpack(replace(snapshot, stdout=journal.getvalue()))
     # A kind that the record's reader did not know is unread, and not empty.
     header = nsdb_journal.header_of(part)

@@ -157,9 +157,11 @@ class TopologyReader:
             listed: The UUIDs that Neutron has listed, whose copies a partial read includes.
         """
         user_queries = self._user_queries(host, progress) if source == "part" else []
-        if source == "part" and not user_queries:
-            return
         question = nsdb_partial_read.around_endpoints(user_queries, listed)
+        if source == "part" and progress.question:
+            question = nsdb_partial_read.with_copies(progress.question, listed)
+        elif source == "part" and not user_queries:
+            return
         commands = [nsdb_partial_read.restrict(command, question) for command in host.commands(topology_readers.NSDB_COMMAND)]
         outputs = host.add_to_round_1(self._record, host.run(commands)) if commands else ()
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.

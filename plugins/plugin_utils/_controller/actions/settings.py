@@ -71,12 +71,14 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         _reject_misspelt_tags(task_vars)
     criteria = settings.criteria(playbook)
     default_groups: Sequence[str] = ()
+    thresholds = [options.fail_on]
     if playbook.is_role:
         role = arguments["role"]
         criteria.roles = guard.layers_of(role, task_vars, action.template)
         default_groups = layers.ROLES[criteria.roles[0]][:1]  # the first of the inventory groups that the role checks
         # This refuses a mistake before any host is contacted.
-        guard.read_policies(role, task_vars, action.template, action.own_variables_of(role))
+        policies = guard.read_policies(role, task_vars, action.template, action.own_variables_of(role))
+        thresholds = [policy.fail_on for policy in policies.values()]
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
@@ -100,6 +102,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         hosts=hosts,
         default_groups=default_groups,
         available=set(hosts) if playbook.is_role else inventory.play_hosts,
+        batch=inventory.batch if playbook.is_role else (),
         active=inventory.active_hosts,
         members={**inventory.hosts_by_group, "all": set(task_vars.get("groups", {}).get("all", ()))},
         given=command_options,
@@ -110,6 +113,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_coloured=display.coloured(options.color),
         is_verbose=Display().verbosity > 0,
         tests_connectivity=tests_connectivity,
+        fails_on_warnings="warn" in thresholds,
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,

@@ -32,6 +32,21 @@ from .gc_tuning import without_garbage_collection
 # This role checks the run itself, and takes the checks that no other role claims.
 _REPORT_ROLE = "report"
 # This role needs every command to run, because it searches all their error messages for signs of broken files.
+# These belong to no host, so a run that reads only the part of the topology around its hosts leaves their checks out.
+_FACTS_OF_WHOLE_CLOUD = frozenset(
+    f"fleet.{name}"
+    for name in (
+        "broken_nodes",
+        "container_scheduling",
+        "full_networks",
+        "load_balancers",
+        "peering_tables",
+        "peering_tunnels",
+        "test_networks",
+        "topology_coverage",
+        "vpns",
+    )
+)
 _ROLE_NEEDING_ALL_COMMANDS = "underlay"
 HOST_RESPONDED = "meta.host.answered"
 # These facts are slow to build, because they decode every rule in the topology.
@@ -253,7 +268,10 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
         checks = [check for check in checks if check.id != "meta.inventory.matches"]
     if not record.run.expectations:
         checks = [check for check in checks if check.id != EXPECTATIONS_CHECK]
-    return checks if record.run.playbook.simulates_cloud else _without_cloud_simulation(checks)
+    if record.run.focus_hosts:
+        checks = [check for check in checks if check.definition.subjects not in _FACTS_OF_WHOLE_CLOUD]
+    has_no_vm_to_verify = record.run.focus_hosts and not record.run.focus
+    return checks if record.run.playbook.simulates_cloud and not has_no_vm_to_verify else _without_cloud_simulation(checks)
 
 
 def _without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:

@@ -104,7 +104,7 @@ class Facts:
         self.record = record
         self._is_confirmation = is_confirmation
         self.initial_record = record
-        self.focus = Focus(record.run.focus)
+        self.focus = Focus(record.run.focus, is_recheck=bool(record.run.focus_hosts))
 
     @cached_property
     def hosts(self) -> list[fleet.Host]:

@@ -49,6 +49,10 @@ TAG_PREFIX = "midonet_"
 # With a role's own host, these make enough agents for a majority, and for telling a fault of the host from one of a peer.
 _COMPUTE_PEERS = 3
 
+# These layers check no compute host, but use their evidence. This many hosts sample nearly as many flows as a whole fleet does.
+_LAYERS_OF_SERVERS = frozenset({"api", "bgp", "cassandra"})
+_COMPUTE_SAMPLE = 24
+
 
 def hosts_needed(batch: Collection[str], groups_by_host: Mapping[str, Collection[str]]) -> list[str]:
     """Return the hosts whose evidence a role needs in order to check the hosts in `batch`, sorted.
@@ -65,6 +69,14 @@ def hosts_needed(batch: Collection[str], groups_by_host: Mapping[str, Collection
     position = max(index for index, host in enumerate(fleet) if host in batch)
     peers = [host for host in fleet[position:] + fleet[:position] if host not in needed]
     return sorted(needed.union(peers[:_COMPUTE_PEERS]))
+
+
+def compute_hosts_to_leave_out(selected: Collection[str], groups_by_host: Mapping[str, Collection[str]]) -> set[str]:
+    """Return the compute hosts that a run on these layers does not need. It keeps some from all over the inventory."""
+    computes = [host for host, groups in groups_by_host.items() if not REDUNDANT_GROUPS.intersection(groups)]
+    if not _LAYERS_OF_SERVERS.issuperset(set(selected) & set(LAYERS)) or len(computes) <= _COMPUTE_SAMPLE:
+        return set()
+    return set(computes) - {computes[number * len(computes) // _COMPUTE_SAMPLE] for number in range(_COMPUTE_SAMPLE)}
 
 
 def role_file(role: str, *parts: str) -> Path:

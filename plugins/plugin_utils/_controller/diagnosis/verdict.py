@@ -121,6 +121,8 @@ def describe_scope(run: Run, scope: Scope) -> str:
         parts.append(sentence(t"without {commands} and {len(skipped[_MAX_SKIPPED_COMMANDS:])} more", t"without {commands}"))
     if scope["hosts_left_out"]:
         parts.append(sentence(t"{scope['hosts_left_out']:host} {_why_left_out(run)}"))
+    if run.focus_hosts:
+        parts.append("only the topology around the checked hosts")
     return "; ".join(parts)
 
 
@@ -128,6 +130,8 @@ def _why_left_out(run: Run) -> str:
     """Return why a run lacks hosts. Roles, and playbooks that answer one question, pick their own. Otherwise the operator limited them."""
     if run.playbook.is_role:
         return "not read by the role"
+    if run.is_sample:
+        return "not needed for these layers"
     return "not queried by trace or locate" if run.playbook.vm_options else "left out by --limit"
 
 

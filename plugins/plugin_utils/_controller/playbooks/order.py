@@ -15,7 +15,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from ..run import errors
 from ..run.jobs import LAYER_PLAYS, Step
-from ..run.stages import collect, confirm, handover, path_probes, planning, records, speakers
+from ..run.stages import collect, confirm, handover, narrow, path_probes, planning, records, speakers
 from ..run.state import Invocation, RunState
 from ..schema import FileError
 from .analyse import stages as analyse
@@ -51,6 +51,7 @@ _MEASURE_AND_CHECK: Sequence[Stage] = (
     connectivity.end_test,
     collect.round_2,  # its counters cover the test and the watch, and neither round sees the objects of the test
     path_probes.probe_paths,  # in a routed underlay
+    narrow.read_whole_for_faults,  # if only a part of the topology was read
     confirm.check_and_confirm,  # evaluates all checks, and collects again where a finding is unconfirmed
 )
 _REPORT: Sequence[Stage] = (
@@ -85,6 +86,7 @@ STAGES: dict[str, Sequence[Stage]] = {
         connectivity.begin_test,
         connectivity.end_test,
         collect.round_2,
+        narrow.read_whole_for_faults,
         confirm.check_and_confirm,
         roles.show_role,
     ),

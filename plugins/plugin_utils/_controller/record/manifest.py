@@ -126,6 +126,7 @@ class Run(Criteria):
     hosts: dict[str, PlannedHost] = {}  # all hosts that the run planned to collect from, by inventory name
     left_out: int = 0  # the number of the fleet's hosts that the run excluded
     groups_left_out: list[str] = []  # the groups of those hosts
+    is_sample: bool = False  # it excluded them itself, because its layers need only some compute hosts
     nova: NovaHosts = NovaHosts()
     connectivity: Annotated[bool, COERCED] = False  # the run includes a connectivity test
     turns: int = 1  # the number of fork batches that Ansible needs to cover all hosts
@@ -137,7 +138,8 @@ class Run(Criteria):
 
     question: dict[str, str] = {}  # for locate and trace: the options that say what was asked, by variable
     lookup: Lookup = field(default_factory=Lookup)
-    focus: list[str] = []  # for locate: the UUIDs of the VM's ports, whose intents alone are verified
+    focus: list[str] = []  # the UUIDs of the ports of locate's VM, or of the focus_hosts, whose intents alone are verified
+    focus_hosts: list[str] = []  # only the part of the topology around these hosts was read
     probe: Annotated[bool, COERCED] = False  # for locate and trace: hosts may send probe packets
 
     @property

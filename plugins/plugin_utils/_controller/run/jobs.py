@@ -4,12 +4,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any
 
 from msgspec import Struct
 
 from ..inventory.nova_vms import NovaVm
-from .topology_readers import Source
+from .topology_readers import Attempt, Source
 
 
 class _Job(Struct, tag=True):
@@ -128,3 +129,9 @@ class Step(Struct):
 
 # A marker step without jobs, at which the playbook runs its own play for each layer.
 LAYER_PLAYS = Step("Show the layers")
+READ_TOPOLOGY = "Read the topology"  # the title of such steps
+
+
+def snapshot_jobs(attempts: Iterable[Attempt]) -> list[tuple[str, Job]]:
+    """Convert attempts to read the topology into (host, job) pairs for Step.then, which runs them one at a time."""
+    return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]

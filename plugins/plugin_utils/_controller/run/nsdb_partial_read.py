@@ -43,7 +43,19 @@ def around_endpoints(user_queries: Iterable[UserQuery], listed: Mapping[str, Seq
         listed: The UUIDs that Neutron has listed, by list. NSDB's copies of them are read too, for a comparison.
     """
     names = {name for user_query in user_queries for name in (*user_query.names, *user_query.vm_ids) if name}
-    return " ".join([_hex_encode(names), *(_words_for_copies(listed) if listed else ())]) if can_search(names) else ""
+    return with_copies(_hex_encode(names), listed) if can_search(names) else ""
+
+
+def around_hosts(host_ids: Collection[str], with_paths: Collection[str], addresses: Collection[str]) -> str:
+    """Return the question for the ports of some hosts, and for the paths from those of `with_paths`, also to these addresses."""
+    lists = {"paths": with_paths, "to": addresses}
+    words = [f"+{word}:{','.join(sorted(entries))}" for word, entries in lists.items() if entries]
+    return " ".join([_hex_encode(host_ids), "+fleet", *words]) if can_search(host_ids) else ""
+
+
+def with_copies(question: str, listed: Mapping[str, Sequence[str]] | None) -> str:
+    """Add NSDB's copies of the objects that Neutron has listed, if any, to a question."""
+    return " ".join([question, *(_words_for_copies(listed) if listed else ())])
 
 
 def of_host(host_id: str | None) -> str:

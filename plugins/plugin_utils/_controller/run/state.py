@@ -40,6 +40,7 @@ class Invocation(Struct, frozen=True):
     hosts: Hosts = field(default_factory=dict)  # the hosts that a new record will list
     default_groups: Sequence[str] = ()  # for a standalone role, the groups assumed for a host that is in none of the five
     available: Collection[str] = ()  # the hosts within the play and --limit, or all that a standalone role needs
+    batch: Collection[str] = ()  # the hosts that a standalone role checks; the others only supply evidence
     active: Collection[str] = ()  # the hosts within the play and --limit that have not failed earlier in the playbook
     members: Mapping[str, set[str]] = field(default_factory=dict)  # hosts of the five groups and "all", regardless of --limit
     given: Mapping[str, Any] = field(default_factory=dict)  # stored under "given" in the manifest
@@ -50,6 +51,7 @@ class Invocation(Struct, frozen=True):
     is_coloured: bool = False
     is_verbose: bool = False
     tests_connectivity: bool = False
+    fails_on_warnings: bool = False
     is_check_mode: bool = False
     is_diff_mode: bool = False
     is_replay: bool = False  # at least one host's output is replayed from a record

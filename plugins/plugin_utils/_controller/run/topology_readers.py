@@ -4,7 +4,7 @@
 
 The sources are tried in this order, until one attempt has read enough:
 
-part         For locate, trace or a confirmation round, a ZooKeeper client reads only the relevant objects.
+part         For locate, trace, a few hosts or a confirmation round, a ZooKeeper client reads only the relevant objects.
 root         A MidoNet host reports NSDB's root path, which the ZooKeeper hosts may not know.
 whole        Each ZooKeeper server tries to read its data files, with all the requested history.
 shorter      The server whose files reach furthest back reads them with less history.
@@ -73,6 +73,7 @@ class Progress(Struct):
     is_replayed: bool = False
     is_final: bool = False  # replayed from a record without confirmation rounds, so nothing can be collected again
     part: list[str] = field(default_factory=list)  # for a confirmation round's partial read, the UUIDs of its ports and hosts
+    question: str = ""  # for a run that reads only the part around its hosts, the words for the reader
     needs_whole: bool = False  # a part was read, and is not enough
     failed_clients: list[str] = field(default_factory=list)
     ensemble: Ensemble = field(default_factory=Ensemble)
@@ -157,6 +158,12 @@ def plan(
     return attempts
 
 
+def plan_part(record: Record, available: Collection[str], question: str) -> list[Attempt]:
+    """Return the attempts to read only the part of the topology around the run's hosts, and reset the progress in the record."""
+    Progress(wants_neutron=wants_neutron(record.run), question=question, ensemble=Ensemble(len(record.hosts_in("zookeeper")))).save(record)
+    return [attempt for attempt in _attempts(record, available, reads_part=True) if attempt["source"] == "part"]
+
+
 def neutron_lister(record: Record, available: Collection[str]) -> str | None:
     """Return the host of the first attempt, which lists Neutron's objects; None if the run does not need them."""
     attempts = _attempts(record, available) if wants_neutron(record.run) else []
@@ -180,7 +187,7 @@ def confirmation_attempts(record: Record, available: Collection[str], reads_part
         # The "root" attempt finds NSDB's root path, which is already known. It is kept because whichever host goes first also queries
         # Neutron, and an API host may be the only one with credentials for that.
         sources.append("root")
-    attempts = _attempts(record, available, reads_part)
+    attempts = _attempts(record, available, reads_part or bool(progress.question))
     return [attempt for attempt in attempts if attempt["source"] in sources or attempt == successful_file_read]
 
 

@@ -12,12 +12,20 @@ from msgspec.structs import replace
 
 from ..network.endpoint import extract_vm_name
 from ..network.ip import is_ipv4_address
-from ..network.service import Service
+from ..network.service import ANY, Service
 from . import intent
 from .audit import Kind
 from .endpoints.expected import Traffic, build_question
 from .endpoints.pairs import choose_pair
-from .endpoints.resolve import AmbiguousName, EndpointNotFound, ResolvedEndpoint, has_secondary_address, may_name_unread_port, resolve_vm
+from .endpoints.resolve import (
+    AmbiguousName,
+    EndpointNotFound,
+    ResolvedEndpoint,
+    all_port_endpoints,
+    has_secondary_address,
+    may_name_unread_port,
+    resolve_vm,
+)
 from .endpoints.vm_prerequisites import simulate_prerequisites
 from .explain import security_groups
 from .model import NameDirectory, Topology
@@ -59,6 +67,16 @@ def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
         return True
     explainer = DropExplainer(topology)
     return not all(_is_part_sufficient(topology, user_query, explainer) for user_query in user_queries)
+
+
+def needs_whole_for_ports(part: Topology, ports: Collection[str]) -> bool:
+    """Return whether the whole topology may give another result for the VMs on these ports than a part with their paths does."""
+    explainer = DropExplainer(part)
+    endpoints = [endpoint for endpoint in all_port_endpoints(part) if endpoint["port"] in ports]
+    if _may_differ_in_whole(part, ports, explainer) or not all(_has_all_copies(part, endpoint) for endpoint in endpoints):
+        return True
+    answers = _simulate_vm_prerequisites(part, endpoints, ANY, explainer)
+    return not all(_is_conclusive(round_trip, explainer) for answer in answers for round_trip in answer.round_trips)
 
 
 def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropExplainer) -> bool:

@@ -75,7 +75,8 @@ class ConfirmationRound:
         self.number = len(records)
         self.facts = facts
         self.topology = facts.topology
-        self.has_partial_snapshot = bool(self.topology.searched_hosts)
+        # A run that began with a part has read the same part again, so the two compare like whole snapshots.
+        self.has_partial_snapshot = bool(self.topology.searched_hosts) and not first.facts.topology.is_partial_read
         self.checks = {check.id: check for check in checks}
         self.findings = findings_of(checks, facts, first.check_config)
         self.fleet = facts.build_fleet_index()

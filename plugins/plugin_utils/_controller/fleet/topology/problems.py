@@ -79,7 +79,7 @@ class Focus(Struct, frozen=True):
 
     Attributes:
         ports: The UUIDs of their ports; empty for all VMs.
-        is_recheck: The other VMs have been verified before, so that finding nothing is a pass.
+        is_recheck: The other VMs have been verified before, or are left out of the run, so that finding nothing is a pass.
     """
 
     ports: Collection[str] = ()

@@ -17,8 +17,8 @@ from ...host_access import REFUSALS, access_problem
 from ...record.diagnosis import Diagnosis, FindingEntry
 from ...record.record import Record
 from ...run import topology_readers
-from ...run.jobs import Step
-from ...run.stages.collect import nova_states, round_1_jobs, snapshot_jobs
+from ...run.jobs import Step, snapshot_jobs
+from ...run.stages.collect import nova_states, round_1_jobs
 from ...run.stages.records import now
 from ...run.stages.speakers import collect_bgp
 from ...run.state import RunState

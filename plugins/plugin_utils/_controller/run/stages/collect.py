@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any
 
@@ -19,14 +19,14 @@ from ...network.ip import is_ipv4_address
 from ...record.record import Record, RecordError
 from .. import nova_lookup, topology_readers
 from ..errors import UserError, logged_internal_errors
-from ..jobs import Counter, Job, ReadTopology, Round, Step
+from ..jobs import READ_TOPOLOGY, Counter, Job, Round, Step, snapshot_jobs
 from ..state import RunState
+from . import narrow
 
 # The topology of a smaller fleet is read so quickly that it would take longer to split the round.
 LARGE_FLEET_HOSTS = 30
 _MAX_FLOWS_TO_DUMP = 200_000  # a host with more flows does not print them for a trace
 _ROUND_1 = "Collect, round 1"
-_READ_TOPOLOGY = "Read the topology"
 
 
 def round_1(run: RunState) -> Iterator[Step]:
@@ -38,7 +38,7 @@ def round_1(run: RunState) -> Iterator[Step]:
 
 def topology(run: RunState) -> Iterator[Step]:
     """Let a few hosts try to read the topology, one after the other."""
-    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(topology_readers.plan(run.record, run.invocation.available)))
+    yield Step(READ_TOPOLOGY, then=snapshot_jobs(topology_readers.plan(run.record, run.invocation.available)))
 
 
 def round_1_and_topology(run: RunState) -> Iterator[Step]:
@@ -48,6 +48,9 @@ def round_1_and_topology(run: RunState) -> Iterator[Step]:
     """
     if run.record.run.is_slice:
         yield from round_1(run)
+    elif narrow.may_read_part(run):
+        yield from round_1(run)
+        yield from narrow.read_part(run)
     elif len(run.hosts) >= LARGE_FLEET_HOSTS and run.record.hosts_in(*SERVERS):
         yield from _round_1_beside_topology(run)
     else:
@@ -74,7 +77,7 @@ def _round_1_beside_topology(run: RunState) -> Iterator[Step]:
     attempts = topology_readers.plan(run.record, run.invocation.available, has_listed_neutron=has_listed_neutron)
     # NSDB's root path must be known before a ZooKeeper server can read its files.
     root_attempts = list(takewhile(lambda attempt: attempt["source"] == "root", attempts))
-    yield Step(_READ_TOPOLOGY, then=snapshot_jobs(root_attempts))
+    yield Step(READ_TOPOLOGY, then=snapshot_jobs(root_attempts))
 
     reader_jobs = snapshot_jobs(attempts[len(root_attempts) :])
     # Only the first attempt runs in parallel with round 1, and only if its host has no other job. The rest are fallbacks.
@@ -122,11 +125,6 @@ def round_1_jobs(run: RunState, hosts: Sequence[str], addresses: Mapping[str, li
         return {"sample_size": MAX_FLOWS, "sample_addresses": sorted(filter(is_ipv4_address, set(addresses[host])))}
 
     return {host: Round(1, sampling_params(host), replaces_earlier=replaces_earlier) for host in hosts}
-
-
-def snapshot_jobs(attempts: Iterable[topology_readers.Attempt]) -> list[tuple[str, Job]]:
-    """Convert attempts to read the topology into (host, job) pairs for Step.then, which runs them one at a time."""
-    return [(attempt["host"], ReadTopology(attempt["source"])) for attempt in attempts]
 
 
 def non_empty_params(params: Mapping[str, Any]) -> dict[str, Any]:

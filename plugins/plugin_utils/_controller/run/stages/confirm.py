@@ -25,10 +25,10 @@ from ...topology import progress
 from .. import nova_lookup, nsdb_partial_read, topology_readers
 from ..early_causes import EarlyCauses
 from ..errors import one_line
-from ..jobs import Round, Step, WatchAgent
+from ..jobs import Round, Step, WatchAgent, snapshot_jobs
 from ..state import RunState
 from ..verification import Verification
-from .collect import non_empty_params, round_1_jobs, snapshot_jobs
+from .collect import non_empty_params, round_1_jobs
 from .path_probes import repeat_probes
 from .planning import plan_probes
 
@@ -42,7 +42,7 @@ def start_verifying_intents(run: RunState) -> None:
     Nothing is started in the jobs of a sliced run, if no selected check needs the simulation, or if its result is already cached.
     """
     record, analysis = run.record, run.analysis
-    if record.run.plan or not intent_verification.is_large_run(record, analysis.topology):
+    if record.run.plan or record.run.focus_hosts or not intent_verification.is_large_run(record, analysis.topology):
         return
     checks = analysis.config.checks_of(*roles_of(record))
     needs_simulation = any(check.definition.not_in_trace for check in checks)
@@ -146,7 +146,10 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     )
     # Reuse what the run knows about the ZooKeeper ensemble, but forget any earlier failure.
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
-    topology_readers.Progress(wants_neutron=wants_neutron(record.run), part=partial_read_ids, ensemble=ensemble).save(round_record)
+    question = topology_readers.Progress.of(record).question
+    topology_readers.Progress(wants_neutron=wants_neutron(record.run), part=partial_read_ids, question=question, ensemble=ensemble).save(
+        round_record
+    )
     if not topology_readers.Progress.of(record).is_replayed:  # a replay gets the recorded states with the topology
         nova_lookup.fetch_vm_states(round_record, plan.vm_ids, run.analysis.topology, run.invocation.cloud, run.note)
 

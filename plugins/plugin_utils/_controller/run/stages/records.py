@@ -7,6 +7,7 @@ from __future__ import annotations
 import contextlib
 import fnmatch
 import os
+from collections.abc import Collection
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -129,7 +130,8 @@ def _manifest(invocation: Invocation, slice_job: SliceJob | None) -> dict[str, A
     """Return the initial content of manifest.json for a new record. A job of a sliced run lists only its own hosts."""
     options, criteria = invocation.options, invocation.criteria
     playbook = DRY_RUN if options.dry_run else invocation.playbook
-    hosts = invocation.hosts
+    unneeded = _unneeded_hosts(invocation)
+    hosts = {name: host for name, host in invocation.hosts.items() if name not in unneeded}
     plan = None
     if slice_job:
         hosts, plan = slice_job.hosts, slice_job.plan
@@ -148,12 +150,29 @@ def _manifest(invocation: Invocation, slice_job: SliceJob | None) -> dict[str, A
         "options": {**structs.asdict(criteria.options), "host_deadline": options.host_deadline},
         "last_healthy": last_healthy(run_options.record_dir(options.record_dir)),
         "hosts": hosts,
-        "left_out": len(invocation.left_out(invocation.hosts)),
-        "groups_left_out": [group for group in layers.GROUPS if invocation.left_out(invocation.hosts, [group])],
+        **hosts_left_out(invocation, invocation.hosts.keys() - unneeded),
         "plan": plan,
         "connectivity": invocation.tests_connectivity and not invocation.is_check_mode,
         "turns": invocation.fork_batches(len(hosts)),
         "watch_s": _watch_seconds_per_host(invocation),
+    }
+
+
+def _unneeded_hosts(invocation: Invocation) -> set[str]:
+    """Return the compute hosts that a plain diagnosis of only the servers' layers leaves out."""
+    playbook, criteria = invocation.playbook, invocation.criteria
+    is_plain = playbook.collects and playbook.diagnoses and not (criteria.checks or invocation.tests_connectivity or invocation.is_replay)
+    if not is_plain or _watch_seconds_per_host(invocation) or not criteria.roles:
+        return set()
+    return layers.compute_hosts_to_leave_out(criteria.roles, {name: host.groups for name, host in invocation.hosts.items()})
+
+
+def hosts_left_out(invocation: Invocation, collected: Collection[str]) -> dict[str, Any]:
+    """Return what the manifest says about the inventory's hosts that a run does not collect from."""
+    return {
+        "left_out": len(invocation.left_out(collected)),
+        "groups_left_out": [group for group in layers.GROUPS if invocation.left_out(collected, [group])],
+        "is_sample": len(collected) < len(invocation.hosts),
     }
 
 

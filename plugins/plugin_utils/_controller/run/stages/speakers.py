@@ -11,7 +11,8 @@ from ...record.commands import select
 from .. import loaders
 from ..jobs import AddToRound1, Step
 from ..state import RunState
-from .collect import responsive_hosts
+from .collect import responsive_hosts, round_1_jobs
+from .records import hosts_left_out
 
 
 def collect_bgp(run: RunState, among: Collection[str] = ()) -> Iterator[Step]:
@@ -22,6 +23,11 @@ def collect_bgp(run: RunState, among: Collection[str] = ()) -> Iterator[Step]:
     """
     if "bgp" not in roles_of(run.record) or not run.analysis.facts.topology.speaker_ports:
         return
+    if run.record.run.is_sample:  # only their own output tells which hosts these are
+        others = [host for host in run.invocation.hosts if host not in run.hosts]
+        run.record.update_manifest({"hosts": run.invocation.hosts, **hosts_left_out(run.invocation, run.invocation.hosts)})
+        run.hosts += others
+        yield Step("Collect from the other compute hosts", round_1_jobs(run, others, addresses={}))
     fleet = run.analysis.facts.build_fleet_index()
     with_speaker = {fleet.name_by_host_id(port.host_id or "") for port in fleet.topology.speaker_ports.values()}
     hosts = with_speaker.intersection(responsive_hosts(run), among or run.hosts).difference(run.record.hosts_in("gateway"))

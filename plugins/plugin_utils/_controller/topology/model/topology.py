@@ -94,7 +94,7 @@ class Topology(Services, eq=False, dict=True):
 
     @cached_property
     def searched_hosts(self) -> set[str]:
-        """The UUIDs of the hosts whose ports were requested for this partial snapshot. Empty unless it was read to recheck findings."""
+        """The UUIDs of the hosts whose ports were requested for this partial snapshot. Empty if it was read for some VMs."""
         return set(self.hosts).intersection(self.searched_names)
 
     # Building

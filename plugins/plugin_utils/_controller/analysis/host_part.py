@@ -1,0 +1,118 @@
+# Copyright (c) the MidoNet diagnostics authors
+# GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
+"""Decide whether the part of the topology around some hosts gives the same result for them as the whole (docs/internals/topology-code.md).
+
+The hosts in question are the manifest's `focus_hosts`. A run's other hosts only supply evidence.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from msgspec import Struct
+
+from ....module_utils._host.overlay.flow_sample import SampledFlow
+from ..fleet import Host
+from ..fleet.agent.flows import build_replays
+from ..model import Finding
+from ..network.ip import is_ipv4_address
+from ..topology.partial_read import needs_whole_for_ports
+from ..topology.simulation.outcome import Disposition
+from ..topology.sources.nsdb import COMMAND as NSDB_COMMAND
+from .analysis import Analysis
+from .check_config import roles_of
+
+# Beyond these, a part would be much of the cloud, and ZooKeeper's files are quicker to read.
+_MAX_HOSTS_WITH_PATHS = 4
+_MAX_FLOWS_OF_GATEWAYS = 30  # each may lead to another project
+
+
+class HostPart(Struct, frozen=True):
+    """What to read of the topology.
+
+    Attributes:
+        host_ids: The hosts whose ports are needed.
+        with_paths: Those of them whose VMs' paths are needed too.
+        addresses: The further addresses to which those paths lead.
+    """
+
+    host_ids: set[str]
+    with_paths: set[str]
+    addresses: set[str]
+
+
+def part_for(analysis: Analysis, in_question: Collection[str]) -> HostPart | None:
+    """Return the part that the hosts' output of round 1 calls for, or None if only the whole topology will do."""
+    agents = [host for host in analysis.facts.hosts if host.is_agent and analysis.record.host(host.name).rounds]
+    if not agents or not all(host.host_id and analysis.record.host(host.name).generation != "legacy" for host in agents):
+        return None
+    replayed = _hosts_with_replays(analysis, in_question)
+    gateways = [host for host in replayed if host.is_in("gateway")]
+    verifies_vms = _verifies_vms(analysis)
+    with_paths = {str(host.host_id) for host in replayed if not host.is_in("gateway") and (verifies_vms or _flows_of(host))}
+    if len(with_paths) > _MAX_HOSTS_WITH_PATHS or sum(len(_flows_of(host)) for host in gateways) > _MAX_FLOWS_OF_GATEWAYS:
+        return None
+    if verifies_vms and gateways:  # all VMs depend on them
+        return None
+    addresses = {flow["received"][end] for host in replayed for flow in _flows_of(host) for end in ("source", "destination")}
+    return HostPart({str(host.host_id) for host in agents}, with_paths, set(filter(is_ipv4_address, addresses)))
+
+
+def ports_to_verify(analysis: Analysis) -> list[str]:
+    """Return the UUIDs of the ports of the hosts in question, if the run verifies the connections of VMs."""
+    in_question = analysis.record.run.focus_hosts if _verifies_vms(analysis) else ()
+    return sorted({binding.port for binding in analysis.facts.build_fleet_index().bindings if binding.host in in_question})
+
+
+def is_sufficient(analysis: Analysis) -> bool:
+    """Return whether the part that was read has all that the checks of the hosts in question look at."""
+    part, run = analysis.topology, analysis.record.run
+    is_whole_for_hosts = part.is_finished_partial_read and not part.all_broken() and not part.changing
+    # A hardware VTEP makes demands on every host with a VM on its networks.
+    if not is_whole_for_hosts or part.vteps or ("bgp" in roles_of(analysis.record) and part.speaker_ports):
+        return False
+    if any(host.is_agent and host.host_id and host.host_id not in part.hosts for host in analysis.facts.hosts):
+        return False
+    names = {host.name for host in _hosts_with_replays(analysis, run.focus_hosts)}
+    replays = (replay for replay in build_replays(analysis.facts.build_fleet_index()) if replay.host.name in names)
+    if any(end.disposition is Disposition.NOT_SIMULATED for replay in replays for end in replay.outcome.terminations):
+        return False
+    has_container = any(container.port_id in run.focus for container in part.containers.values())
+    return not (has_container or (run.focus and needs_whole_for_ports(part, run.focus)))
+
+
+def explains_findings(analysis: Analysis) -> bool:
+    """Return whether the part is enough for what the checks have found.
+
+    The whole topology has the history of a fault, and all VMs that it affects. It adds nothing to the fault of a compute host whose VMs
+    were verified, and is not worth reading for one of a compute host that only supplies evidence.
+    """
+    record = analysis.record
+    others = set(record.hosts_in("gateway", "zookeeper", "cassandra", "api"))
+    in_question = others.union(record.run.focus_hosts)
+    needing_whole = others if _verifies_vms(analysis) else in_question
+
+    def needs_whole(finding: Finding) -> bool:
+        hosts = {finding.subject.host, finding.subject.peer} - {""}
+        if finding.status == "unknown":
+            may_be_unread = any(evidence.command_id == NSDB_COMMAND for evidence in finding.evidence) and not finding.failed_command
+            return may_be_unread and (not hosts or not hosts.isdisjoint(in_question))
+        is_verified_with_vms = _verifies_vms(analysis) and finding.affected_ports
+        return finding.status == "fail" and (not hosts.isdisjoint(needing_whole) if hosts else not is_verified_with_vms)
+
+    return not any(map(needs_whole, analysis.confirmation().first.findings))
+
+
+def _verifies_vms(analysis: Analysis) -> bool:
+    return not {"topology", "vm"}.isdisjoint(roles_of(analysis.record))
+
+
+def _hosts_with_replays(analysis: Analysis, in_question: Collection[str]) -> list[Host]:
+    """Return the agents whose sampled flows matter. Those of any host can show that an uplink loses connections."""
+    checks_uplinks = "bgp" in roles_of(analysis.record) and not set(in_question).isdisjoint(analysis.record.hosts_in("gateway"))
+    return [host for host in analysis.facts.hosts if host.is_agent and (checks_uplinks or host.name in in_question)]
+
+
+def _flows_of(host: Host) -> list[SampledFlow]:
+    sample = host.facts["flow_sample"]
+    return sample["flows"] if sample else []
