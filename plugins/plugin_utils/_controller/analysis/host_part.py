@@ -14,8 +14,9 @@ from msgspec import Struct
 from ....module_utils._host.overlay.flow_sample import SampledFlow
 from ..fleet import Host
 from ..fleet.agent.flows import build_replays
-from ..model import Finding
+from ..model import SUSPECTED, Finding
 from ..network.ip import is_ipv4_address
+from ..topology.model import Topology
 from ..topology.partial_read import needs_whole_for_ports
 from ..topology.simulation.outcome import Disposition
 from ..topology.sources.nsdb import COMMAND as NSDB_COMMAND
@@ -67,18 +68,13 @@ def ports_to_verify(analysis: Analysis) -> list[str]:
 def is_sufficient(analysis: Analysis) -> bool:
     """Return whether the part that was read has all that the checks of the hosts in question look at."""
     part, run = analysis.topology, analysis.record.run
-    is_whole_for_hosts = part.is_finished_partial_read and not part.all_broken() and not part.changing
-    # A hardware VTEP makes demands on every host with a VM on its networks.
-    if not is_whole_for_hosts or part.vteps or ("bgp" in roles_of(analysis.record) and part.speaker_ports):
-        return False
-    if any(host.is_agent and host.host_id and host.host_id not in part.hosts for host in analysis.facts.hosts):
+    if not _has_all_bindings(analysis) or ("bgp" in roles_of(analysis.record) and part.speaker_ports):
         return False
     names = {host.name for host in _hosts_with_replays(analysis, run.focus_hosts)}
     replays = (replay for replay in build_replays(analysis.facts.build_fleet_index()) if replay.host.name in names)
     if any(end.disposition is Disposition.NOT_SIMULATED for replay in replays for end in replay.outcome.terminations):
         return False
-    has_container = any(container.port_id in run.focus for container in part.containers.values())
-    return not (has_container or (run.focus and needs_whole_for_ports(part, run.focus)))
+    return not (run.focus and (_uses_container(part, run.focus) or needs_whole_for_ports(part, run.focus)))
 
 
 def explains_findings(analysis: Analysis) -> bool:
@@ -90,17 +86,38 @@ def explains_findings(analysis: Analysis) -> bool:
     record = analysis.record
     others = set(record.hosts_in("gateway", "zookeeper", "cassandra", "api"))
     in_question = others.union(record.run.focus_hosts)
+    needed = {check.id for check in analysis.config.checks if check.definition.report.needed_for}
     needing_whole = others if _verifies_vms(analysis) else in_question
 
     def needs_whole(finding: Finding) -> bool:
         hosts = {finding.subject.host, finding.subject.peer} - {""}
         if finding.status == "unknown":
             may_be_unread = any(evidence.command_id == NSDB_COMMAND for evidence in finding.evidence) and not finding.failed_command
-            return may_be_unread and (not hosts or not hosts.isdisjoint(in_question))
+            matters = finding.check in needed or finding.state in SUSPECTED or analysis.topology.origin.reason in finding.reason
+            return may_be_unread and matters and (not hosts or not hosts.isdisjoint(in_question))
         is_verified_with_vms = _verifies_vms(analysis) and finding.affected_ports
         return finding.status == "fail" and (not hosts.isdisjoint(needing_whole) if hosts else not is_verified_with_vms)
 
     return not any(map(needs_whole, analysis.confirmation().first.findings))
+
+
+def _has_all_bindings(analysis: Analysis) -> bool:
+    """Return whether the part is intact, has the run's hosts, and shows what each of their interfaces is for."""
+    part = analysis.topology
+    host_ids = {host.host_id for host in analysis.facts.hosts if host.is_agent and host.host_id}
+    # A hardware VTEP makes demands on every host with a VM on its networks.
+    if not part.is_finished_partial_read or part.all_broken() or part.vteps or not host_ids.issubset(part.hosts):
+        return False
+    # Only the other ports of its bridge show that an interface is a trunk.
+    on_bridges = (port for port in part.ports.values() if port.kind == "bridge" and port.host_id in host_ids)
+    return all(port.device.ports.is_whole or (port.interface or "").startswith("tap") for port in on_bridges)
+
+
+def _uses_container(part: Topology, ports: Collection[str]) -> bool:
+    """Return whether one of these ports is that of a VPN's or a health monitor's container, or its network is linked to such a router."""
+    routers = {link.device_id for port in ports for link in part.bridges.resolve(part.ports[port].device_id).router_ports.known}
+    of_containers = (part.ports.get(container.port_id or "") for container in part.containers.values() if container.kind != "quagga")
+    return any(port and (port.id in ports or port.device_id in routers) for port in of_containers)
 
 
 def _verifies_vms(analysis: Analysis) -> bool:
