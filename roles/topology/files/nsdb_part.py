@@ -93,7 +93,10 @@ class PartialSnapshot(object):
         endpoints = self.print_candidates(search.found)
         self.print_interfaces(endpoints)
         if len(endpoints) <= MAX_PORTS_PER_NAME * len(self.names):
-            endpoints += objects.get("Port", texts_in(objects.get("Host", self.words.get("+paths", ())), "port_ids"))
+            ports_of_hosts = objects.get("Port", texts_in(objects.get("Host", self.words.get("+paths", ())), "port_ids"))
+            for bridge in objects.get("Network", texts_in(ports_of_hosts, "network_id")):  # however large
+                self.open_device(bridge)
+            endpoints += ports_of_hosts
             bound_ports = set(texts_in(list(objects.printed["Host"].values()), "port_ids"))
             uplinks = objects.get("Port", () if ONLY_HOSTS in self.words else search.uplinks(bound_ports))
             self.follow_paths(endpoints, uplinks)

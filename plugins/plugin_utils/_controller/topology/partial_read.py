@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from ..network.endpoint import extract_vm_name
 from ..network.ip import is_ipv4_address
-from ..network.service import ANY, Service
+from ..network.service import Service
 from . import intent
 from .audit import Kind
 from .endpoints.expected import Traffic, build_question
@@ -71,12 +71,8 @@ def needs_whole(topology: Topology, user_queries: Iterable[UserQuery]) -> bool:
 
 def needs_whole_for_ports(part: Topology, ports: Collection[str]) -> bool:
     """Return whether the whole topology may give another result for the VMs on these ports than a part with their paths does."""
-    explainer = DropExplainer(part)
-    endpoints = [endpoint for endpoint in all_port_endpoints(part) if endpoint["port"] in ports]
-    if _may_differ_in_whole(part, ports, explainer) or not all(_has_all_copies(part, endpoint) for endpoint in endpoints):
-        return True
-    answers = _simulate_vm_prerequisites(part, endpoints, ANY, explainer)
-    return not all(_is_conclusive(round_trip, explainer) for answer in answers for round_trip in answer.round_trips)
+    endpoints = (endpoint for endpoint in all_port_endpoints(part) if endpoint["port"] in ports)
+    return not all(_has_all_copies(part, endpoint) for endpoint in endpoints) or _may_differ_in_whole(part, ports, DropExplainer(part))
 
 
 def _is_part_sufficient(part: Topology, user_query: UserQuery, explainer: DropExplainer) -> bool:

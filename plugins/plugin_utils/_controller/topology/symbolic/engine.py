@@ -237,7 +237,8 @@ class _Requests(RequestLeg):
         state = flow.state
         fans_out = isinstance(state.destination_mac, ResolvedMac) or device.id in self.topology.uplinks
         depends_on_sender = isinstance(state.source, Piecewise) or self._sender_has_stale_mac_entry
-        is_known_beyond = not self.topology.is_partial_read  # a part has only the paths of its own VMs
+        # A part has only the paths of its own VMs. Those of a whole host are enough to be worth a summary.
+        is_known_beyond = not self.topology.is_partial_read or bool(self.topology.searched_hosts)
         if fans_out and is_known_beyond and not depends_on_sender and not self._may_lose_arp_on(device):
             flow = self._cross_by_summary(device, flow)
         if flow:
