@@ -21,6 +21,8 @@ def ids_for_partial_read(first: FirstCollection, problems: Sequence[UnconfirmedP
     """
     if not problems or not all(problem.can_use_partial_snapshot for problem in problems) or not _may_read_part(first):
         return []
+    if first.record.run.focus_hosts and any(problem.is_about_topology for problem in problems):
+        return []  # only the part that the run began with can clear it
     ports = set[str]().union(*(problem.ports for problem in problems))
     hosts = set[str]().union(*(problem.hosts for problem in problems))
     if not hosts:  # a round's part is recognised by the hosts that it names, so it needs one
@@ -40,15 +42,15 @@ def _host_ids(first: FirstCollection) -> dict[str, str]:
 def _may_read_part(first: FirstCollection) -> bool:
     """Return whether the run allows a partial read.
 
-    Sliced runs are excluded, and the API and the legacy NSDB layout do not support partial reads. A run that began with a part reads that
+    Sliced runs are excluded, and the API and the legacy NSDB layout do not support partial reads. locate and trace read their own part
     again.
     """
     record, topology = first.record, first.facts.topology
-    if first.is_sliced or topology.is_partial_read:
+    if first.is_sliced or (topology.is_partial_read and not record.run.focus_hosts):
         return False
     may_doubt_all_intents = not is_consistent_snapshot(topology) and RecentWrites.before(topology) is None
     if first.is_preliminary and may_doubt_all_intents:  # their violations may then need all rounds in full
         return False
     supports_partial_read = topology.origin.source == "nsdb" and not topology.origin.is_legacy_nsdb
-    saves_time = intent_verification.is_large_run(record, topology) or bool(record.run.playbook.vm_options)
+    saves_time = intent_verification.is_large_run(record, topology) or bool(record.run.playbook.vm_options or record.run.focus_hosts)
     return supports_partial_read and saves_time

@@ -75,8 +75,8 @@ class ConfirmationRound:
         self.number = len(records)
         self.facts = facts
         self.topology = facts.topology
-        # A run that began with a part has read the same part again, so the two compare like whole snapshots.
-        self.has_partial_snapshot = bool(self.topology.searched_hosts) and not first.facts.topology.is_partial_read
+        # With focus_hosts, it has read the same part as the run began with, so the two compare like whole snapshots.
+        self.has_partial_snapshot = bool(self.topology.searched_hosts) and not records[-1].run.focus_hosts
         self.checks = {check.id: check for check in checks}
         self.findings = findings_of(checks, facts, first.check_config)
         self.fleet = facts.build_fleet_index()

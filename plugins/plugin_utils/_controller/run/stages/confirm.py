@@ -141,12 +141,14 @@ def _run_confirmation_round(run: RunState, plan: RoundPlan, available: Collectio
     )
     hosts = {host: record.planned(host) for host in (*plan.hosts, *(attempt["host"] for attempt in topology_attempts))}
     number = len(record.confirmation_rounds()) + 1
-    round_record = Record.create(
-        record.path / CONFIRMATION_DIR / str(number), {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})}
-    )
+    # A run that began with the part around its hosts reads that again, unless less will do.
+    question = "" if partial_read_ids else topology_readers.Progress.of(record).question
+    manifest: dict[str, Any] = {"hosts": hosts, "lookup": structs.replace(record.run.lookup, states={})}
+    if question:
+        manifest["focus_hosts"] = record.run.focus_hosts
+    round_record = Record.create(record.path / CONFIRMATION_DIR / str(number), manifest)
     # Reuse what the run knows about the ZooKeeper ensemble, but forget any earlier failure.
     ensemble = structs.replace(topology_readers.Progress.of(record).ensemble, failure="")
-    question = topology_readers.Progress.of(record).question
     topology_readers.Progress(wants_neutron=wants_neutron(record.run), part=partial_read_ids, question=question, ensemble=ensemble).save(
         round_record
     )
