@@ -13,8 +13,8 @@ version_added: 1.0.0
 description:
   - Returns this host's bindings in NSDB, and whether each interface exists and is in the datapath. On a host without
     a host ID, such as an API host, it returns the bindings of all hosts.
-  - A host with an ID reads only its own part of NSDB, and any other host reads all of it. If that fails, it needs a configured
-    C(midonet-cli); without it RV(bindings) is null and RV(about) says why, and the ports of the datapath are still returned.
+  - A host with an ID reads only its own part of NSDB, and the others share one read of the ports. If that fails, it needs a
+    configured C(midonet-cli); without it RV(bindings) is null and RV(about) says why, and the ports of the datapath are still returned.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:

@@ -16,6 +16,7 @@ description:
   - Without O(questions) it returns the whole matrix for IPv4, which is each address that answers, with who reaches it and on which
     services. The matrix is computed as if all links, agents and BGP sessions were up, whereas questions use their real state.
   - Run it on one host that has Python and reaches ZooKeeper, such as an agent's. On an API host, the API stands in if that fails.
+    Several hosts of one cloud share the result.
 options:
   questions:
     description: The connections to simulate. Leave it out for the whole matrix.

@@ -15,6 +15,8 @@ description:
   - Also reads other virtual ports, bridges, chains and rules, routes, BGP, DHCP, bridge tables and trace requests.
   - Reads all of this from NSDB. Only if that fails does it query the REST API, which takes hundreds of requests and may leave
     objects out. That requires a configured C(midonet-cli) on the host. All requests are read-only and use its credentials.
+  - With O(query), it reads only the lists that the expression names, such as C(topology.hosts). The list C(ports) needs everything.
+  - The hosts of a task share one read for each cloud. A read of everything is announced on standard error.
   - Each object has its project where MidoNet stores one, and a VM's port has the VM's UUID. Malformed objects are only named.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
@@ -23,11 +25,12 @@ options:
     description:
       - The UUID of one object of MidoNet or Neutron. In place of RV(topology), the task then returns C(neutron), C(midonets_copy) of
         that, and the objects that C(midonet) made of it. A side that lacks it is empty, and one that could not be read is null.
+      - On MidoNet 5, a port, network, subnet, router, security group, floating IP, chain or rule needs only a part of NSDB.
     type: str
   port:
     description:
       - The UUID of one port. The task then returns only C(port), with C(admin_up), C(active), C(bound_to) and C(bindings), and
-        RV(about) if it was not found. This is faster than O(id), because it skips Neutron, and on MidoNet 5 most of NSDB.
+        RV(about) if it was not found. This is faster than O(id), because it skips Neutron and the chains.
     type: str
 notes:
   - Runs the commands C(api.http), C(topology.host_bindings), C(topology.neutron), C(topology.neutron_copy), C(topology.nsdb),

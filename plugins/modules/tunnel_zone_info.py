@@ -12,7 +12,7 @@ author:
 version_added: 1.0.0
 description:
   - Returns the tunnel zones and their members, the members' addresses, and whether their agents are alive.
-  - Reads the whole topology from NSDB, so run it on one host. If that fails, it needs a configured C(midonet-cli) on the host.
+  - Reads only the zones and hosts from NSDB. If that fails, it needs a configured C(midonet-cli) on the host.
   - Returns the current state without checking it. For checks, use C(midonet.diagnostics.troubleshoot).
   - The result has the same structure for all tool versions. Values that are not available are null.
 notes:

@@ -78,3 +78,23 @@ def test_a_query_is_checked_against_the_documentation_of_its_module(module, fiel
     query.Query(field, schema)
     with pytest.raises(UserError, match="no field"):
         query.Query(f"{field}_misspelt", schema)
+
+
+@pytest.mark.parametrize(
+    ("text", "fields"),
+    [
+        ("topology.hosts[?alive].id", {"hosts"}),
+        ("topology | zones[0].members[].address", {"zones"}),
+        ("[length(topology.hosts), sort_by(topology.zones, &name)]", {"hosts", "zones"}),
+        ("topology.{a: hosts, b: vips || pools}", {"hosts", "vips", "pools"}),
+        ("topology", None),
+        ("topology.*", None),
+        ("keys(topology)", None),
+        ("topology.hosts || @", None),
+        ("[topology.hosts, about]", None),
+        ("[topology][0].hosts", None),
+        ("`1`", None),
+    ],
+)
+def test_an_expression_that_can_see_other_fields_needs_them_all(text, fields):
+    assert query.Query(text, {}).fields("topology") == fields
