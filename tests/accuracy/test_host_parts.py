@@ -32,7 +32,7 @@ ONCE_HIDDEN = [
 
 
 def runs_for_faults(record):
-    """Return the host for a guard of each layer that has a fault, and under "" for --limit."""
+    """Return (role, host) for a guard of each layer that has a fault, on its host and on a gateway's partners. The role "" is --limit."""
     analysis = Analysis(record)
     role_of = {check.id: check.role for check in analysis.config.checks}
     host_of = {vm.port: vm.host for vm in analysis.facts.overview.vms}
@@ -45,16 +45,17 @@ def runs_for_faults(record):
                 runs.setdefault(role_of[fault.check], host)
             if host not in record.hosts_in("gateway"):
                 runs.setdefault("", host)
-    return runs
+    gateways = record.hosts_in("gateway")
+    return sorted({*runs.items(), *((role, other) for role, host in runs.items() if host in gateways for other in gateways[:2])})
 
 
 @pytest.mark.parametrize("name", sorted(load_all()) if os.environ.get("NARROW_ALL") else ONCE_HIDDEN)
 def test_a_part_hides_no_fault(name, tmp_path):
     record = write_record(load_all()[name], tmp_path / "record")
-    runs = runs_for_faults(record) if reader_of(record) else {}
+    runs = runs_for_faults(record) if reader_of(record) else []
     assert runs or name not in ONCE_HIDDEN
-    for role, host in runs.items():
-        copy = Record.open(shutil.copytree(record.path, tmp_path / f"for-{role}"))
+    for role, host in runs:
+        copy = Record.open(shutil.copytree(record.path, tmp_path / f"{role}-on-{host}"))
         whole, part = narrow_to(copy, host, [role] if role else list(layers.ROLES))
         assert part in (None, whole), (role, host)
 

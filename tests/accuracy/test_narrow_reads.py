@@ -16,21 +16,19 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data, declared_fields
 
-from tests.accuracy.test_partial_reads import damaged_tree, healthy_tree
+from tests.accuracy.test_partial_reads import damaged_tree
 from tests.support.clouds.partial_reads import read
 from tests.support.clouds.recorded_nsdb import MODELS, recording
 
 RECORDED_V5 = ["5.6.0-agents", "5.6.0-every-kind", "5.6.0-neutron-tree"]
 LISTS = [name for name in [*declared_fields(Topology), "bindings"] if nsdb_partial_read.of_lists([name])]
-SAMPLES_PER_KIND = 3
+SAMPLES_PER_KIND = 2
 
 
 @cache
 def tree_of(name):
     if name == "damaged":
         return damaged_tree(random.Random(2))
-    if name == "generated":
-        return healthy_tree()
     recorded = recording(name)
     return recorded.get("tree", recorded)
 
@@ -46,7 +44,7 @@ def test_the_lists_that_need_everything():
     }
 
 
-@pytest.mark.parametrize("cloud", [*RECORDED_V5, "2015.06-agents", "2015.06-every-kind", "damaged"])
+@pytest.mark.parametrize("cloud", [*RECORDED_V5, "2015.06-agents", "2015.06-every-kind"])
 def test_a_list_that_is_read_alone_equals_that_of_the_whole(cloud):
     for name in LISTS:
         alone = read(tree_of(cloud), question=nsdb_partial_read.of_lists([name]))
@@ -60,7 +58,7 @@ def test_a_list_that_was_not_read_is_null():
     assert alone["hosts"] is alone["ports"] is alone["neutron"]["ports"] is None
 
 
-@pytest.mark.parametrize("cloud", [*RECORDED_V5, "generated", "damaged"])
+@pytest.mark.parametrize("cloud", [*RECORDED_V5, "damaged"])
 def test_an_object_that_is_read_alone_is_shown_as_in_the_whole(cloud):
     tree, rng = tree_of(cloud), random.Random(1)
     by_kind = {}

@@ -167,11 +167,7 @@ class TopologyReader:
         # A confirmation round, which sets progress.part, decides for itself whether its part was enough.
         is_for_locate_or_trace = bool(user_queries) and not progress.part
         if is_for_locate_or_trace and nsdb_partial_read.is_partial_read(outputs):
-            part = Analysis(Record.open(self._record.path)).topology
-            needs_whole_listing = _needs_whole_listing(part, listed or {})
-            if needs_whole_listing:
-                self._list_neutron(host, user_queries=[])
-            progress.needs_whole = needs_whole_listing or needs_whole(part, user_queries)
+            progress.needs_whole = self._needs_whole(host, user_queries, listed or {})
             if progress.needs_whole:
                 return
         progress.record_attempt(host.name, "nsdb", outputs, succeeded=topology_readers.has_read_nsdb(outputs))
@@ -179,6 +175,14 @@ class TopologyReader:
             host.action.note(
                 plain(f"the topology was read without its past, because ZooKeeper's files could not be used: {progress.ensemble.failure}")
             )
+
+    def _needs_whole(self, host: TaskHost, user_queries: Sequence[UserQuery], listed: Mapping[str, Sequence[str]]) -> bool:
+        """Return whether the part that was just read is not enough for locate or trace. If Neutron's listing is not, list all of it."""
+        part = Analysis(Record.open(self._record.path)).topology
+        if _needs_whole_listing(part, listed):
+            self._list_neutron(host, user_queries=[])
+            return True
+        return needs_whole(part, user_queries)
 
     def _user_queries(self, host: TaskHost, progress: topology_readers.Progress) -> list[UserQuery]:
         """Return the queries that a partial read of NSDB starts from, or an empty list if a partial read is not possible.

@@ -71,14 +71,14 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         _reject_misspelt_tags(task_vars)
     criteria = settings.criteria(playbook)
     default_groups: Sequence[str] = ()
-    thresholds = [options.fail_on]
+    fails_on_warnings = options.fail_on == "warn"
     if playbook.is_role:
         role = arguments["role"]
         criteria.roles = guard.layers_of(role, task_vars, action.template)
         default_groups = layers.ROLES[criteria.roles[0]][:1]  # the first of the inventory groups that the role checks
         # This refuses a mistake before any host is contacted.
         policies = guard.read_policies(role, task_vars, action.template, action.own_variables_of(role))
-        thresholds = [policy.fail_on for policy in policies.values()]
+        fails_on_warnings = guard.fails_on_warnings(policies)
     hosts = {}
     tests_connectivity = False
     if not options.is_offline(playbook) and not playbook.merges:
@@ -113,7 +113,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         is_coloured=display.coloured(options.color),
         is_verbose=Display().verbosity > 0,
         tests_connectivity=tests_connectivity,
-        fails_on_warnings="warn" in thresholds,
+        fails_on_warnings=fails_on_warnings,
         is_check_mode=bool(task.check_mode),
         is_diff_mode=bool(task.diff),
         is_replay=inventory.is_replay,

@@ -269,9 +269,14 @@ def _applicable(checks: Sequence[Check], record: Record) -> Sequence[Check]:
     if not record.run.expectations:
         checks = [check for check in checks if check.id != EXPECTATIONS_CHECK]
     if record.run.focus_hosts:
-        checks = [check for check in checks if check.definition.subjects not in _FACTS_OF_WHOLE_CLOUD]
-    has_no_vm_to_verify = record.run.focus_hosts and not record.run.focus
-    return checks if record.run.playbook.simulates_cloud and not has_no_vm_to_verify else _without_cloud_simulation(checks)
+        checks = _for_part_of_topology(checks, has_vms_to_verify=bool(record.run.focus))
+    return checks if record.run.playbook.simulates_cloud else _without_cloud_simulation(checks)
+
+
+def _for_part_of_topology(checks: Sequence[Check], has_vms_to_verify: bool) -> Sequence[Check]:
+    """Return the checks that a run evaluates on the part of the topology around its hosts."""
+    checks = [check for check in checks if check.definition.subjects not in _FACTS_OF_WHOLE_CLOUD]
+    return checks if has_vms_to_verify else _without_cloud_simulation(checks)
 
 
 def _without_cloud_simulation(checks: Sequence[Check]) -> Sequence[Check]:

@@ -44,19 +44,30 @@ class HostPart(Struct, frozen=True):
 
 def part_for(analysis: Analysis, in_question: Collection[str]) -> HostPart | None:
     """Return the part that the hosts' output of round 1 calls for, or None if only the whole topology will do."""
-    agents = [host for host in analysis.facts.hosts if host.is_agent and analysis.record.host(host.name).rounds]
-    if not agents or not all(host.host_id and analysis.record.host(host.name).generation != "legacy" for host in agents):
-        return None
+    record = analysis.record
+    host_ids = _ids_of_agents(analysis)
+    # All VMs depend on a gateway, and an API host stands for the topology as a whole.
+    asks_about_all_vms = _verifies_vms(analysis) and not set(in_question).isdisjoint(record.hosts_in("gateway", "api"))
     replayed = _hosts_with_replays(analysis, in_question)
-    gateways = [host for host in replayed if host.is_in("gateway")]
-    verifies_vms = _verifies_vms(analysis)
-    with_paths = {str(host.host_id) for host in replayed if not host.is_in("gateway") and (verifies_vms or _flows_of(host))}
-    if len(with_paths) > _MAX_HOSTS_WITH_PATHS or sum(len(_flows_of(host)) for host in gateways) > _MAX_FLOWS_OF_GATEWAYS:
-        return None
-    if verifies_vms and gateways:  # all VMs depend on them
+    with_paths = _ids_with_paths(replayed, _verifies_vms(analysis))
+    if not host_ids or asks_about_all_vms or with_paths is None:
         return None
     addresses = {flow["received"][end] for host in replayed for flow in _flows_of(host) for end in ("source", "destination")}
-    return HostPart({str(host.host_id) for host in agents}, with_paths, set(filter(is_ipv4_address, addresses)))
+    return HostPart(host_ids, with_paths, set(filter(is_ipv4_address, addresses)))
+
+
+def _ids_of_agents(analysis: Analysis) -> set[str]:
+    """Return the UUIDs of the agents that have responded; none if one has no ID, or is too old for a partial read."""
+    entries = ((host, analysis.record.host(host.name)) for host in analysis.facts.hosts if host.is_agent)
+    host_ids = {host.host_id if entry.generation != "legacy" else None for host, entry in entries if entry.rounds}
+    return set(filter(None, host_ids)) if all(host_ids) else set()
+
+
+def _ids_with_paths(replayed: Collection[Host], verifies_vms: bool) -> set[str] | None:
+    """Return the UUIDs of the compute hosts whose VMs' paths are needed, or None if that would be too much of the cloud."""
+    with_paths = {str(host.host_id) for host in replayed if not host.is_in("gateway") and (verifies_vms or _flows_of(host))}
+    flows_of_gateways = sum(len(_flows_of(host)) for host in replayed if host.is_in("gateway"))
+    return with_paths if len(with_paths) <= _MAX_HOSTS_WITH_PATHS and flows_of_gateways <= _MAX_FLOWS_OF_GATEWAYS else None
 
 
 def ports_to_verify(analysis: Analysis) -> list[str]:
@@ -125,9 +136,15 @@ def _verifies_vms(analysis: Analysis) -> bool:
 
 
 def _hosts_with_replays(analysis: Analysis, in_question: Collection[str]) -> list[Host]:
-    """Return the agents whose sampled flows matter. Those of any host can show that an uplink loses connections."""
-    checks_uplinks = "bgp" in roles_of(analysis.record) and not set(in_question).isdisjoint(analysis.record.hosts_in("gateway"))
-    return [host for host in analysis.facts.hosts if host.is_agent and (checks_uplinks or host.name in in_question)]
+    """Return the agents whose sampled flows matter.
+
+    A gateway fails a guard for the faults of its partners too. And the flows of any host can show that an uplink loses connections.
+    """
+    record = analysis.record
+    names = set(in_question)
+    if not names.isdisjoint(record.hosts_in("gateway")):
+        names.update(record.hosts() if "bgp" in roles_of(record) else record.hosts_in("gateway"))
+    return [host for host in analysis.facts.hosts if host.is_agent and host.name in names]
 
 
 def _flows_of(host: Host) -> list[SampledFlow]:

@@ -19,10 +19,8 @@ def ids_for_partial_read(first: FirstCollection, problems: Sequence[UnconfirmedP
     Args:
         vms: The VMs by port ID.
     """
-    if not problems or not all(problem.can_use_partial_snapshot for problem in problems) or not _may_read_part(first):
+    if not problems or not all(_is_decided_by_part(first, problem) for problem in problems) or not _may_read_part(first):
         return []
-    if first.record.run.focus_hosts and any(problem.is_about_topology for problem in problems):
-        return []  # only the part that the run began with can clear it
     ports = set[str]().union(*(problem.ports for problem in problems))
     hosts = set[str]().union(*(problem.hosts for problem in problems))
     if not hosts:  # a round's part is recognised by the hosts that it names, so it needs one
@@ -31,6 +29,11 @@ def ids_for_partial_read(first: FirstCollection, problems: Sequence[UnconfirmedP
     if not hosts or not hosts.issubset(host_ids):
         return []
     return sorted({*ports, *(host_ids[host] for host in hosts)})
+
+
+def _is_decided_by_part(first: FirstCollection, problem: UnconfirmedProblem) -> bool:
+    """Return whether a part can decide a problem. In a run on a few hosts, one about the topology needs the part that it began with."""
+    return problem.can_use_partial_snapshot and not (first.record.run.focus_hosts and problem.is_about_topology)
 
 
 def _host_ids(first: FirstCollection) -> dict[str, str]:

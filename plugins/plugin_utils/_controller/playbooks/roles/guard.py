@@ -105,6 +105,11 @@ def read_policies(role: str, task_vars: Mapping[str, Any], template: Template, o
     return {layer: policy for layer, policy in policies.items() if policy.fail_on != "never"}
 
 
+def fails_on_warnings(policies: Mapping[str, Policy]) -> bool:
+    """Return whether a warning fails a host in any layer."""
+    return any(policy.fail_on == "warn" for policy in policies.values())
+
+
 def read_policy(role: str, task_vars: Mapping[str, Any], template: Template, own_variables: Collection[str] = ()) -> Policy:
     """Read a role's options from a host's variables. <role>_fail_on wins over midonet_fail_on, and without either the role never fails.
 
