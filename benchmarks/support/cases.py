@@ -71,7 +71,7 @@ _PLAYBOOKS = {
     "gather": _playbook("gather"),
     "analyse": _playbook("analyse", "-e midonet_record={record}", "localhost"),
     "analyse-anonymise": _playbook("analyse", "-e 'midonet_record={record} midonet_anonymise=true'", "localhost", about="nothing"),
-    "incidents": _playbook("incidents", hosts="localhost"),
+    "incidents": _playbook("incidents", "-e midonet_record_dir={record}/..", "localhost", about="nothing"),
     "list_checks": _playbook("list_checks", hosts="localhost"),
 }
 

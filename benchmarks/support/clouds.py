@@ -131,11 +131,12 @@ class GeneratedCloud:
         return run
 
     def _copy_of_record(self, build: Build) -> Path:
-        """Return a new copy of a record that the build's troubleshoot has written."""
+        """Return a record that the build's troubleshoot has written, in a new copy of its directory."""
         if build not in self._records:
             self.run(build, "troubleshoot")
         record = self._records[build]
-        return shutil.copytree(record, Path(tempfile.mkdtemp(prefix="record-", dir=self.directory), "records", record.name))
+        copy = Path(tempfile.mkdtemp(prefix="record-", dir=self.directory), "records")
+        return shutil.copytree(record.parent, copy, symlinks=True) / record.name
 
     def _respond_slowly(self, call: calls.Call) -> calls.Reply:
         time.sleep(sum(DELAYS_S.get(command, 0) for command in call.commands))

@@ -9,3 +9,6 @@ bugfixes:
   - A role no longer refuses ``-e midonet_wait`` or ``-e midonet_textfile_dir``, which a playbook may need for ``smoke``.
   - Large pings that are lost because of a duplicate address are no longer reported as a low MTU.
   - An incident that goes on after its first cause was fixed says so in its title.
+breaking_changes:
+  - With ``project``, ``reachability_info`` writes only ``expectations.yml``, and returns its path instead of ``matrix``. For the matrix, run it
+    again without ``project``.

@@ -52,8 +52,8 @@ options:
     type: path
   project:
     description:
-      - The name or ID of a project, for which C(expectations.yml) is written in O(dest) too. It says what is open to the internet and what
-        reaches what, in the form that the playbooks take as C(midonet_expectations).
+      - The name or ID of a project, for which C(expectations.yml) is written in O(dest) instead of the matrix. It says what is open
+        to the internet and what reaches what, in the form that the playbooks take as C(midonet_expectations).
       - An existing file is never replaced.
     type: str
 seealso:
@@ -154,9 +154,13 @@ questions:
             text: {description: What happens there., type: str}
             headers: {description: 'Protocol, addresses and ports after a rewrite; otherwise empty.', type: str}
         reply: *steps
+expectations:
+  description: The path of the file that was written.
+  returned: when the host responded, and O(project) is set
+  type: str
 matrix:
   description: Who can reach whom.
-  returned: when the host responded, and there are no questions
+  returned: when the host responded, and there are no questions and no project
   type: dict
   contains:
     vms:

@@ -255,11 +255,12 @@ def test_smoke_fails_for_a_broken_expectation(in_process: InProcess) -> None:
     assert (ended.code, ended.lines[-1].split(";")[0]) == (EXIT_FAILED, "faults: 1 expectation broken")
 
 
-def test_the_matrix_writes_a_file_that_passes_and_does_not_replace_it(in_process: InProcess) -> None:
+def test_a_project_gets_a_file_that_passes_and_does_not_replace_it(in_process: InProcess) -> None:
     record = replay(in_process, "demo-healthy")
     arguments = {"dest": str(in_process.path / "acme"), "project": "acme"}
     options = ("-i", "fleet.yml", "-e", f"midonet_record={record.path}")
-    in_process.module("reachability_info", "controller", arguments, *options)
+    assert "matrix" not in in_process.module("reachability_info", "controller", arguments, *options)
+    assert [file.name for file in (in_process.path / "acme").iterdir()] == ["expectations.yml"]
     assert analyse(in_process, record.path, midonet_expectations="acme/expectations.yml")[0].code == EXIT_OK
     assert "may have your edits" in json.dumps(in_process.module("reachability_info", "controller", arguments, *options))
 

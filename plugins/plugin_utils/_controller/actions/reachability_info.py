@@ -93,7 +93,7 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     """Read the topology, and simulate the connections in the `questions` option, or all connections if it is not set.
 
     Returns:
-        The task result, with "questions" or "matrix", and with any caveats under "about". If the host could not be queried, the result
+        The task result, with "questions", "expectations" or "matrix", and with any caveats under "about". If the host could not be queried, the result
         marks it as unreachable.
 
     Raises:
@@ -105,12 +105,14 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     topology = facts["topology"]
     if topology is None or not topology.ports.was_read:
         raise UserError(f"no virtual ports could be read: {facts['about']['topology']['reason']}")
+    if arguments["project"]:
+        file = Path(arguments["dest"], _DRAFT_FILE)
+        _save_draft(topology, arguments["project"], file, facts["started"])
+        return {"expectations": str(file), "about": _status_from_caveats(_caveats_of_reading(topology))}
     if arguments["questions"] is None:
         record = run_options.read_one("midonet_record", task_vars, action.template)
         record_option = {"midonet_record": record} if record else {}
         cli_options = command_line_options(context.extra_vars(action.loader), action._task) | record_option
-        if arguments["project"]:
-            _save_draft(topology, arguments["project"], Path(arguments["dest"], _DRAFT_FILE), facts["started"])
         matrix = _build_and_save_matrix(topology, arguments["dest"], facts["started"], cli_options)
         return {"matrix": matrix, "about": _status_from_caveats(_caveats_of_matrix(matrix))}
     groups = [_QuestionGroup(entry, _build_questions(topology, entry)) for entry in arguments["questions"]]
@@ -135,12 +137,14 @@ def _caveats_of_matrix(matrix: Matrix) -> Iterator[str]:
 
 
 def _caveats_of_answers(topology: Topology) -> Iterator[str]:
-    """Yield messages about current outages and unreadable ports, which may affect the simulated answers.
-
-    Missing ports are not mentioned if only a part of the topology was read on purpose.
-    """
+    """Yield messages about current outages and unreadable ports, which may affect the simulated answers."""
     if current_outages := outages(topology):
         yield f"More may pass once these are up: {', '.join(current_outages)}"
+    yield from _caveats_of_reading(topology)
+
+
+def _caveats_of_reading(topology: Topology) -> Iterator[str]:
+    """Yield a message if ports are missing, unless only a part of the topology was read on purpose."""
     if not topology.is_partial_read and not topology.ports.is_intact:
         yield f"not read in full: {topology.ports.label}"
 

@@ -78,13 +78,13 @@ _NAME_IN_CONTEXT = re.compile(
     r"|[Hh]ostname:? (\S+?)(?=\\n|\s|$)"
     r"|\bdescription (.+)"
     r"|\b[Uu]ser(?:name)?(?:[=:] ?| )[\"']?([\w.@-]+)"
-    r"|([\w.+-]+@[\w-]+\.[\w.-]+)"
     r"|://([^\s/:@\"'<>\[\]]+)"
     # the owners of files, and names that were resolved
     r"|^-?[0-9]+ [0-9]+ [0-7]+ (\S+) /"
     r"|^==== underlay\.names [^\n]*\n((?:(?!====)[^\n]*\n)*)",
     re.MULTILINE,
 )
+_EMAIL_ADDRESS = re.compile(r"[\w.+-]+@[\w-]+\.[\w.-]+")
 _LINK = re.compile(r'^[0-9]+: ([^\s:@]+)|"interfaceName" *: *"([^"]*)"|\b(mbgp\w+)', re.MULTILINE)
 _WORD = re.compile(r"[^\W_][\w-]*")
 _WORD_CHARACTER = re.compile(r"[\w-]")
@@ -149,9 +149,12 @@ class Aliases:
         self._as_aliases.scan(text)
         for alternatives in _LINK.findall(text):
             self._interface_names.update(filter(None, alternatives))
-        for name in {match[match.lastindex or 0] for match in _NAME_IN_CONTEXT.finditer(text)}:  # each alternative has one group
+        pieces = set(text.split(_QUOTE))
+        names = {match[match.lastindex or 0] for match in _NAME_IN_CONTEXT.finditer(text)}  # each alternative has one group
+        names.update(address for piece in pieces if "@" in piece for address in _EMAIL_ADDRESS.findall(piece))
+        for name in names:
             self._other_names.update(_identifying_words(name))
-        text = _QUOTE.join(set(text.split(_QUOTE)))
+        text = _QUOTE.join(pieces)
         self._short_ids.update(match[0][:8].lower() for match in _ANY_UUID.finditer(text))
         for address, length in set(_NETWORK.findall(text)):
             self._address_aliases.note_network(address, length)
@@ -333,7 +336,8 @@ class _AddressAliases:
         new_bits = ""
         for depth, bit in enumerate(bits):
             leading_bits = bits[:depth]
-            flips = (first, leading_bits) not in self._prefixes_with_fixed_next_bit and self._keyed_byte(f"{first} {leading_bits}") % 2 == 1
+            is_fixed = (first, leading_bits) in self._prefixes_with_fixed_next_bit
+            flips = not is_fixed and self._keyed_hash(f"{first} {leading_bits}").digest()[0] % 2 == 1
             new_bits += _FLIPPED[bit] if flips else bit
         return f"{self._first_octet_aliases.get(first, first)}.{int(new_bits[:8], 2)}.{int(new_bits[8:], 2)}.{last}"
 
@@ -373,17 +377,19 @@ class _AddressAliases:
         """
         alphabet = _HEX_DIGITS[1:] if keep_zeros else _HEX_DIGITS
         shifted = ""
-        for position, digit in enumerate(digits):
+        hash_so_far = self._keyed_hash()
+        for digit in digits:
             if digit in alphabet:
-                distance = self._keyed_byte(digits[:position])
+                distance = hash_so_far.digest()[0]
                 shifted += alphabet[(alphabet.index(digit) + distance) % len(alphabet)]
             else:
                 shifted += digit
+            hash_so_far.update(digit.encode())
         return shifted
 
-    def _keyed_byte(self, text: str) -> int:
-        """Hash the text to a number from 0 to 255 that cannot be predicted without this instance's secret key."""
-        return hashlib.blake2b(text.encode(), key=self._secret_key, digest_size=1).digest()[0]
+    def _keyed_hash(self, text: str = "") -> hashlib.blake2b:
+        """Return a hash of one byte that cannot be predicted without this instance's secret key."""
+        return hashlib.blake2b(text.encode(), key=self._secret_key, digest_size=1)
 
 
 def _middle_bits(second_octet: int, third_octet: int) -> str:
