@@ -93,8 +93,8 @@ def run_module(action: BaseAction, arguments: Mapping[str, Any], task_vars: Mapp
     """Read the topology, and simulate the connections in the `questions` option, or all connections if it is not set.
 
     Returns:
-        The task result, with "questions", "expectations" or "matrix", and with any caveats under "about". If the host could not be queried, the result
-        marks it as unreachable.
+        The task result, with "questions", "expectations" or "matrix", and with any caveats under "about". If the host could not be
+        queried, the result marks it as unreachable.
 
     Raises:
         UserError: An endpoint or service is unknown, no virtual ports could be read, or the matrix cannot be computed or written.
