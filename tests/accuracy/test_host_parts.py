@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """A run that reads only the part of the topology around a host must find all that it finds for that host with the whole.
 
-These are the records in which a part once hid a fault. NARROW_ALL=1 takes every scenario, which needs half an hour.
+These are the records in which a part once hid a fault. NARROW_ALL=1 takes every scenario, which is slow.
 """
 
 from __future__ import annotations
