@@ -43,7 +43,8 @@ def ask(tmp_path, monkeypatch, earlier_outputs):
         task_vars = {"inventory_hostname": "api1", "group_names": ["api"]}
         given = [dict(zip(("from", "to", "service"), question, strict=True)) for question in questions]
         monkeypatch.setattr(task_host, "collect_or_replay", partial(in_a_local_shell, variant))
-        return reachability_info.run_module(SimpleNamespace(template=lambda value: value), {"questions": given}, task_vars)["questions"]
+        arguments = {"questions": given, "project": None}
+        return reachability_info.run_module(SimpleNamespace(template=lambda value: value), arguments, task_vars)["questions"]
 
     return ask_module
 

@@ -8,6 +8,7 @@ import json
 from functools import cache
 from typing import Any
 
+import msgspec
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.parsing.parsed import (
     EMPTY,
     NOT_UNDERSTOOD,
@@ -46,7 +47,7 @@ def main_parser(tool: str) -> Parse:
 def assert_valid_result(parsed: Parsed[Any], text: str, name: tuple[str, str]) -> None:
     """Assert the invariants that hold for every parser's result."""
     assert parsed.state in STATES
-    json.dumps(parsed.data)
+    json.dumps(parsed.data, default=msgspec.to_builtins)
     lines = text.split("\n")
     for line in parsed.unparsed:
         assert 1 <= line.line <= len(lines)

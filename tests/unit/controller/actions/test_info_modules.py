@@ -117,18 +117,23 @@ ABOUT = {
 
 
 def test_a_command_that_a_module_leaves_out_is_not_listed_as_missing():
-    assert info._ignore_left_out(ABOUT, ("a.b",)) == {**ABOUT, "reason": "c.d command not found", "gaps": [FAILED], "evidence": ["c.d"]}
+    assert info_query._ignore_left_out(ABOUT, ("a.b",)) == {
+        **ABOUT,
+        "reason": "c.d command not found",
+        "gaps": [FAILED],
+        "evidence": ["c.d"],
+    }
 
 
 def test_a_failed_command_is_listed_even_if_the_module_could_have_left_it_out():
-    about = info._ignore_left_out(ABOUT, ("a.b", "c.d"))
+    about = info_query._ignore_left_out(ABOUT, ("a.b", "c.d"))
     assert (about["state"], about["reason"]) == ("partial", "c.d command not found")
 
 
 @pytest.mark.parametrize(("other_gap", "state"), [({}, "known"), ({"unread": 1}, "partial"), ({"state": "unknown"}, "unknown")])
 def test_facts_are_known_if_their_only_gap_is_a_command_that_was_left_out(other_gap, state):
     about = {**ABOUT, "reason": "a.b was not collected", "gaps": [LEFT_OUT], **other_gap}
-    assert info._ignore_left_out(about, ("a.b",))["state"] == state
+    assert info_query._ignore_left_out(about, ("a.b",))["state"] == state
 
 
 # ---- single modules

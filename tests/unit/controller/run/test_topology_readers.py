@@ -83,7 +83,7 @@ class Run:
 
     def _respond(self, _action, _task_vars, host, commands, *_rest) -> HostOutput:
         first_line = next(iter(commands[0].commands.values())).partition("\n")[0]
-        if first_line.endswith("+root"):
+        if "+root" in first_line:
             return HostOutput("complete", "", (Output(NSDB, stdout='### reading\n{"type": "v5", "name": "/east"}\n'),))
         if commands[0].id == FILES:
             return HostOutput("complete", "", (self.files(host, json.loads(shlex.split(first_line)[1].partition("=")[2])),))
