@@ -16,6 +16,8 @@ from changing_cloud.callback_plugins import report_calls
 from changing_cloud.cloud import Cloud
 from simulator import generate
 
+from tests.support.runs.live_runs import count_replays_as_live
+from tests.support.runs.replays import replay
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK
 
 pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="NOT RUN: needs Java and Debian's libzookeeper-java")
@@ -79,6 +81,22 @@ def test_a_limited_run_finds_the_faults_of_its_hosts_vms_in_their_part(scene, in
         scene.hosts.rewind()
         ended = in_process.play("troubleshoot", "--limit", host)
         assert (ended.code, last_run(in_process)) == (EXIT_FAILED if checks else EXIT_OK, (True, checks)), ended.output
+
+
+def test_a_limited_run_evaluates_a_selected_check_of_the_whole_cloud(scene, in_process):
+    ended = in_process.play("troubleshoot", "--limit", scene.sound, "-e", "midonet_checks=topology.nodes")
+    assert (ended.code, last_run(in_process)) == (EXIT_OK, (False, [])), ended.output
+
+
+def test_a_sample_of_the_compute_hosts_grows_to_all_if_one_may_have_a_bgp_speaker(in_process, monkeypatch):
+    count_replays_as_live(monkeypatch)
+    monkeypatch.setattr(layers, "_COMPUTE_SAMPLE", 0)
+    for name, has_speaker in (("peering-speaker-healthy", True), ("ha-healthy", False)):
+        recorded = replay(in_process, name)
+        in_process.play("troubleshoot", "-e", "midonet_layers=bgp")
+        record = in_process.state.record
+        assert (record.run.is_sample, "compute1" in record.hosts() and record.was_contacted("compute1")) == (not has_speaker, has_speaker)
+        assert (sorted(record.hosts()) == sorted(recorded.hosts())) == has_speaker
 
 
 def test_the_layer_bgp_needs_only_some_compute_hosts(scene, in_process, monkeypatch):

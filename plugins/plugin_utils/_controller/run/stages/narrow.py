@@ -20,10 +20,11 @@ def may_read_part(run: RunState) -> bool:
     manifest, invocation = run.record.run, run.invocation
     is_narrow = manifest.left_out >= len(manifest.hosts) and manifest.playbook.diagnoses and not manifest.plan
     uses_all = manifest.checks or manifest.expectations or manifest.watch_s or manifest.connectivity or run.options.wait
-    guards_vms = manifest.playbook.is_role and wants_neutron(manifest)
+    # A part leaves out some checks of the layer topology, which a guard must not, and which midonet_checks may have selected.
+    needs_all_vms = wants_neutron(manifest) and (manifest.playbook.is_role or manifest.options.checks)
     # Only the history shows that a port is flapping, which is a warning.
     needs_history = invocation.fails_on_warnings and "agent" in roles_of(run.record)
-    return bool(is_narrow and wants_topology(manifest) and not (uses_all or guards_vms or needs_history or manifest.replayed))
+    return bool(is_narrow and wants_topology(manifest) and not (uses_all or needs_all_vms or needs_history or manifest.replayed))
 
 
 def read_part(run: RunState) -> Iterator[Step]:
