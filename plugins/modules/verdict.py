@@ -63,10 +63,11 @@ causes:
   type: list
   elements: int
 verdict:
-  description: "C(healthy): every host responded, no function of the cloud is unknown, no fault was found. C(faults): faults were found.
-    C(incomplete): none was found, but a host is missing, or a function is unknown or required and not seen working.
+  description: "C(healthy): every host responded, each network service was checked, no fault was found. C(faults): faults were found.
+    C(incomplete): none was found, but a host is missing, or a network service could not be checked, or is required and not confirmed
+    to work.
     C(degraded): none was found, but a load balancer or VPN loses connections. C(partial): none was found in the part that was checked.
-    C(unexplained): nothing measured has failed, but log messages of unknown effect keep coming."
+    C(unexplained): no check failed, but log messages of unknown effect keep coming."
   returned: for a record that was diagnosed
   type: str
   sample: faults

@@ -48,7 +48,7 @@ def test_a_required_function_must_be_seen_working_even_if_gaps_are_accepted(name
     junit = ElementTree.parse(record.path / "junit.xml")
     assert [case.get("name") for case in junit.findall(".//testcase[failure]")] == failed_test_cases
     for report in ("report.html", "report.md", "screen.txt"):
-        assert "making changes" in record.read_text(report)
+        assert "creating ports" in record.read_text(report)
 
 
 def test_waiting_for_a_healthy_cloud_does_not_require_a_function_that_only_the_later_connectivity_test_shows(tmp_path):

@@ -20,7 +20,7 @@ from tests.support.records import unpack
     ("record_name", "beginning"),
     [
         ("cloud-migration-half-done", "faults: 1 VM affected; 1 cause"),  # one VM's port is bound to the wrong host
-        ("2015.06-tomcat-stopped", "faults: impact on VMs unknown; 1 cause; 1 function broken"),  # the API is down
+        ("2015.06-tomcat-stopped", "faults: impact on VMs unknown; 1 cause; 1 network service broken"),  # the API is down
     ],
 )
 def test_the_last_line_begins_with_the_affected_vms(record_name: str, beginning: str, tmp_path: Path) -> None:
@@ -35,7 +35,7 @@ def two_causes(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any]:
 
 def test_a_vm_with_two_causes_is_counted_once(two_causes: dict[str, Any]) -> None:
     assert summary(two_causes).startswith("faults: 6 VMs affected; 2 causes")
-    assert "functions broken" not in summary(two_causes)
+    assert "services broken" not in summary(two_causes)
 
 
 def test_a_cause_of_unknown_impact_makes_the_count_a_lower_limit(two_causes: dict[str, Any]) -> None:

@@ -15,7 +15,7 @@ from tests.support.runs.live_runs import count_replays_as_live
 from tests.support.runs.runner import EXIT_ERROR, EXIT_FAILED, EXIT_OK, AnsibleRunner
 
 AGENT_ADDRESSES = {"compute1": "192.0.2.11", "compute2": "192.0.2.12", "gw1": "192.0.2.21"}
-TEST_PASSED = "4 functions seen working"
+TEST_PASSED = "4 network services working"
 
 
 def set_up_fleet(runner: AnsibleRunner, record_name: str, without: str = "") -> Path:
@@ -52,7 +52,7 @@ def test_smoke_runs_the_test_on_request(in_process: InProcess) -> None:
 def test_smoke_does_not_run_the_test_by_default(in_process: InProcess) -> None:
     set_up_fleet(in_process, "healthy")
     ended = in_process.play("smoke")
-    assert ended.lines[-1].startswith("healthy: no fault found; 4 functions not tested"), ended.output
+    assert ended.lines[-1].startswith("healthy: no fault found; 4 network services not tested"), ended.output
     assert not connectivity_evidence(in_process)
 
 

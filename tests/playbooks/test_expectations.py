@@ -122,7 +122,7 @@ def test_a_name_that_matches_nothing_makes_the_run_incomplete(in_process: InProc
 
 def test_a_narrowed_run_says_that_it_left_the_expectations_out(in_process: InProcess) -> None:
     ended, record = analyse(in_process, "ha-healthy-2", SHOP, midonet_layers="bgp")
-    assert "1 left out" in ended.text
+    assert "1 not checked" in ended.text
     assert junit_outcomes(record) == {SHOP["name"]: "Skipped"}
 
 

@@ -245,15 +245,15 @@ def test_the_list_and_the_report_show_each_incident_and_the_periods_without_runs
     ended = in_process.read_record("incidents", {"midonet_since": night.isoformat()})
     [cloud] = in_process.result["clouds"]
     [incident] = cloud["incidents"]
-    line = f"{night + timedelta(minutes=45):%H:%M}, 2 VMs, {incident['title']}"
-    assert (ended.code, line in ended.output, incident["ending"]) == (EXIT_OK, True, "fixed")
+    line = f"{night + timedelta(minutes=45):%H:%M}: outage, 2 VMs cause {incident['title']}"
+    assert (ended.code, line in ended.text, incident["ending"]) == (EXIT_OK, True, "fixed")
     assert Path(incident["record"]) == in_process.records()[1]
     minutes = [[(datetime.fromisoformat(gap[key]) - night).seconds // 60 for key in ("start", "end")] for gap in cloud["gaps"]]
     assert list(zip([gap["kind"] for gap in cloud["gaps"]], minutes, strict=True)) == [("incomplete", [30, 31]), ("no_runs", [46, 299])]
 
     assert run.analysis.write_reports() == []
     report = run.record.read_text("report.html")
-    assert (report.count('<rect class="bad"'), report.count('<rect class="unseen"')) == (1, 2)
+    assert (report.count('<rect class="incident"'), report.count('<rect class="unseen"')) == (1, 2)
 
     in_process.read_record("incidents", {"midonet_since": "1h"})
     assert in_process.result["clouds"][0]["incidents"] == []

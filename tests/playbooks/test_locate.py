@@ -55,7 +55,7 @@ def locate(in_process: InProcess, record: Path, vm: str) -> Located:
         ("cloud-metadata-rejected-by-firewall", "web2", "not known yet; no fault", "ok metadata", "Reason: the VM"),
         ("cloud-path-mtu-1400", "web1", OPERATOR, "!! tunnels at fault", "Reason: full-size packets"),
         ("cloud2-uplink-unbound", "web1", OPERATOR, "!! egress at fault", "Reason: gw1 has no uplink binding"),
-        ("cloud2-tunnel-one-way", "web1", "not known yet", "? tunnels unknown", "Reason: not checked: whether"),
+        ("cloud2-tunnel-one-way", "web1", "not known yet", "? tunnels unknown", "Reason: could not check whether"),
     ],
 )
 def test_locate_names_the_stage_the_reason_and_who_acts(in_process: InProcess, record_name, vm, who_acts, stage, reason) -> None:

@@ -15,7 +15,7 @@ from tests.support.runs.in_process import InProcess
 from tests.support.runs.logged_errors import HEALTHY_HOST, NO_NAT_BINDING, UNKNOWN_ERROR, Logged, record_with_errors
 from tests.support.runs.runner import EXIT_FAILED, EXIT_OK, RunResult, read_json
 
-ONE_UNEXPLAINED = "nothing measured has failed; 1 message is unexplained; 5 functions not tested"
+ONE_UNEXPLAINED = "no check failed; 1 unexplained log message; 5 network services not tested"
 
 
 def analyse(in_process: InProcess, record: Record, **variables: str) -> RunResult:
@@ -44,10 +44,12 @@ def test_the_printed_waiver_accepts_its_message_on_all_hosts_and_no_other_messag
     first_waiver, second_waiver = re.findall(r"(?m)^- \{.*\n", analyse(in_process, record).output)
 
     in_process.write("waivers.yml", first_waiver)
-    assert "1 message is unexplained; 5 functions not tested" in analyse(in_process, record, midonet_waivers="waivers.yml").lines[-1]
+    assert (
+        "1 unexplained log message; 5 network services not tested" in analyse(in_process, record, midonet_waivers="waivers.yml").lines[-1]
+    )
 
     in_process.write("waivers.yml", first_waiver + second_waiver)
-    assert "healthy: no fault found; 5 functions not tested" in analyse(in_process, record, midonet_waivers="waivers.yml").lines[-1]
+    assert "healthy: no fault found; 5 network services not tested" in analyse(in_process, record, midonet_waivers="waivers.yml").lines[-1]
 
 
 def test_the_waiver_of_a_single_message_does_not_hide_it_once_it_is_a_fault(in_process: InProcess) -> None:

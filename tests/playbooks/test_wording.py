@@ -9,11 +9,17 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_descriptions import (
+    NEUTRON_SYNC_CHECK,
+    not_checked,
+)
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import (
     START_ROUND,
     UNDO_ROUND,
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.report.screen import screen
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support.records import unpack
 from tests.support.runs.in_process import InProcess
@@ -38,7 +44,7 @@ def test_the_error_of_unreachable_hosts_is_shown_once(in_process: InProcess) -> 
     record = record_of_unreachable_hosts(in_process)
     ended = in_process.read_record("analyse", {"midonet_record": str(record.path)})
     assert (ended.code, ended.output.count(SSH_ERROR)) == (EXIT_FAILED, 1), ended.output
-    assert "not checked:" not in ended.output
+    assert not re.search("could not (check|run)", ended.output)
     assert (record.path / "report.md").read_text("utf-8").count(SSH_ERROR) == 1
 
 
@@ -116,3 +122,31 @@ def test_a_blocked_request_has_no_return_path(service: str, is_blocked: bool, in
     assert ("<h2>Return path" not in (record / "trace.html").read_text("utf-8")) == is_blocked
     places = {(hop["way"], hop["host"]) for hop in in_process.result["verdict"]["hops"]}
     assert (places == {("there", "compute1")}) == is_blocked
+
+
+@pytest.mark.parametrize(
+    ("name", "lines"),
+    [
+        ("static-healthy-idle", []),
+        ("ha2-healthy-one-way", [" ?  Neutron was not compared with MidoNet: no clouds.yaml or OS_* on the controller or API host"]),
+    ],
+    ids=["without objects of Neutron", "with objects of Neutron"],
+)
+def test_missing_credentials_take_one_line_and_only_if_neutron_is_used(name: str, lines: list[str], tmp_path: Path) -> None:
+    text = screen(Analysis.open(unpack(name, tmp_path)).diagnosis)
+    assert [line for line in text.splitlines() if re.search("Neutron|clouds.yaml", line)] == lines
+
+
+def test_another_reason_for_not_comparing_with_neutron_is_given_in_full() -> None:
+    assert not_checked([NEUTRON_SYNC_CHECK], "", "Neutron did not respond in time").endswith(": Neutron did not respond in time")
+
+
+@pytest.mark.parametrize(("name", "is_suggested"), [("static-healthy-idle", True), ("demo-healthy", False), ("demo-broken", False)])
+def test_the_connectivity_test_is_suggested_if_a_healthy_run_saw_no_traffic(name: str, is_suggested: bool, tmp_path: Path) -> None:
+    text = screen(Analysis.open(unpack(name, tmp_path)).diagnosis)
+    assert ("To test with real packets" in text) == is_suggested
+
+
+def test_a_role_that_passes_names_its_host(in_process: InProcess) -> None:
+    ended = in_process.guard("bgp", "gw1", *demo_replaying(unpack("demo-healthy", in_process.path)), "-e", "bgp_fail_on=fail")
+    assert (ended.code, ended.output) == (EXIT_OK, "gw1 passed the checks of the role bgp")

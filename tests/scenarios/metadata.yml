@@ -302,4 +302,4 @@ rare-metadata-failures-have-ended:
           - |
             2027.01.01 04:23:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
             2027.01.01 04:27:40.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden for request
-  truth: {outcome: healthy, causes: [], says: [none has been seen to succeed since]}
+  truth: {outcome: healthy, causes: [], says: [no success was seen since]}

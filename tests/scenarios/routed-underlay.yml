@@ -73,7 +73,7 @@ hosts-without-python-probe-no-paths:
   edits:
     - {hosts: [gw1, gw2, compute1, compute2, compute3, compute4, compute5, compute6], command: underlay.path_probes, stdout: "not sent\n"}
   playbook: analyse
-  truth: {outcome: healthy, functions: {tunnels: seen_working}, screen_says: [their other paths were not probed]}
+  truth: {outcome: healthy, functions: {tunnels: seen_working}, screen_says: [other paths between them were not probed]}
 
 round-lacks-the-probes:
   about: the probes saw a policer, but no host could repeat them, so nothing shows that the loss is harmless

@@ -110,4 +110,4 @@ metadata-failed-hours-ago:
           - |
             \g<1>2027.01.01 02:30:00.845 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden
     - {hosts: [compute1], command: agent.processes, regex: [['^( *\d+ +\d+ +)\d\d:\d\d ', '\g<1>05:00:00 ']]}
-  truth: {outcome: healthy, causes: [], says: [none has been seen to succeed since]}
+  truth: {outcome: healthy, causes: [], says: [no success was seen since]}

@@ -89,9 +89,9 @@ def last_line(output):
 def test_a_healthy_cloud_is_tested_with_real_packets(tmp_path):
     code, output = play(tmp_path)
     assert code == 0, output
-    assert "functions seen working" in last_line(output), output
+    assert "network services working" in last_line(output), output
     for function in ("tunnels", "new connections"):
-        assert any("seen working" in line and function in line for line in output.splitlines()), output
+        assert any(line.split()[:1] == ["working"] and function in line for line in output.splitlines()), output
 
 
 def test_dropped_tunnels_between_the_racks_are_named(tmp_path):

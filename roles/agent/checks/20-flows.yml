@@ -119,7 +119,7 @@ checks:
     remedy: Their servers may be down. midonet.diagnostics.connectivity tests the agent with packets of its own.
     report:
       label: connections without replies
-      shows: {connections: answered connections}
+      shows: {connections: replies to VM traffic}
       volatile: [completed, failed]
       proof: {module: datapath_info, output: overlay.flow_sample}
 

@@ -101,7 +101,7 @@ checks:
     none_reason: the run has no agent host
     where: service == 'agent'
     warns_when: awaits_success
-    message: "metadata requests failed {age_s:duration} ago, and none has been seen to succeed since: {message}"
+    message: "metadata requests failed {age_s:duration} ago, and no success was seen since: {message}"
     remedy: >-
       {remedy} Agents log no successes, so request http://169.254.169.254/latest/meta-data/ in a VM on {host} to see whether it works now.
     report:

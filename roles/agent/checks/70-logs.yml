@@ -96,7 +96,7 @@ checks:
       proof: {run: 'ls -ld {name}', output: agent.files, line: midonet-undo}
 
   - id: agent.log.errors
-    asserts: The agent repeats no warning or error.
+    asserts: The agent's log is free of recurring warnings and errors.
     guide: [G22]
     subjects: fleet.log_messages
     subject: {kind: program, name: name}

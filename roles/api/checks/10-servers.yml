@@ -249,7 +249,7 @@ checks:
       proof: {output: topology.neutron}
 
   - id: api.log.errors
-    asserts: The API repeats no error.
+    asserts: The API's log is free of recurring errors.
     guide: [G29]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}

@@ -210,7 +210,7 @@ checks:
         - when: completed > 0
           text: some connections that leave through {interface} on {host} get no reply
         - "{interface} on {host} may lose what leaves through it: no sampled connection is known to get a reply"
-      info: no connection through {interface} on {host} was seen to get a reply
+      info: no two-way connection was seen on {interface} of {host}
     remedy:
       fail:
         - when: completed > 0
@@ -233,7 +233,7 @@ checks:
       caption: uplink loses traffic
       rate: true
       breaks: [outside]
-      shows: {outside: answered connections}
+      shows: {outside: replies to VM traffic}
       volatile: [lossy_servers, completed, failed, p_value, sample_hosts, sample_addresses]
       proof:
         run: timeout 20 tcpdump -ni {interface} -c 20 tcp[13]=2 or tcp[13]=18

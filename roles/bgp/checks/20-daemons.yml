@@ -40,7 +40,7 @@ checks:
         because: A gateway without its BGP namespace has no session.
 
   - id: bgp.log.errors
-    asserts: The BGP daemons repeat no warning or error.
+    asserts: The BGP daemons' logs are free of recurring warnings and errors.
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: no gateway speaks BGP

@@ -189,7 +189,7 @@ checks:
         when: [{effect: signature, in: [cassandra_unreachable, cassandra_refuses]}]
 
   - id: cassandra.log.errors
-    asserts: Cassandra repeats no warning or error.
+    asserts: Cassandra's log is free of recurring warnings and errors.
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}

@@ -165,7 +165,7 @@ checks:
         because: Flows are evicted to make room, so their packets go to the agent again.
 
   - id: overlay.datapath.messages
-    asserts: The kernel's datapath repeats no warning or error.
+    asserts: The kernel log is free of recurring warnings and errors of the datapath.
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     none_reason: the run has no agent host

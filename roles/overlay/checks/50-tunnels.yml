@@ -390,8 +390,8 @@ checks:
     unknown_reason: the traffic in the tunnels could not be counted
     message:
       - when: unread_count > 0
-        text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others had no active flow, or have too many flows to read
-      - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others had no active flow
+        text: tunnels were tested for {tested:,} of {pairs:,} host pairs; the others were idle, or had too many flows to read
+      - tunnels were tested for {tested:,} of {pairs:,} host pairs; the others were idle
     remedy:
       - when: has_test
         text: The connectivity test samples the pairs of a large zone. To test one more, such as {example}, limit it to those and an API host.

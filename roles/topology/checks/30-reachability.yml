@@ -102,7 +102,7 @@ checks:
         text: Change nothing yet. Check this connection with midonet.diagnostics.trace and midonet_mm_trace, and report it with an anonymised record.
       - "{fix:remedy}"
     report:
-      label: intent violations in the topology
+      label: connections that do not work as configured
       caption: traffic does not flow as intended
       needed_for: [connections, outside]
       breaks: *its_function

@@ -68,7 +68,7 @@ checks:
       caption: differs from Neutron
       breaks: [connections]
       proof:
-        look_for: how neutron and midonets_copy differ. An empty side lacks the object
+        look_for: differences between the keys neutron and midonets_copy; if one is empty, the object is missing there
         output: topology.neutron
     causes:
       split_by: difference

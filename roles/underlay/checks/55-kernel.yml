@@ -147,7 +147,7 @@ checks:
         when: [{cause: signatures, contains_any: [file_table_full]}]
 
   - id: underlay.kernel.log
-    asserts: The kernel repeats no complaint about the network.
+    asserts: The kernel log is free of recurring network errors.
     subjects: fleet.log_messages
     subject: {kind: program, name: name}
     where: service == 'kernel'

@@ -53,8 +53,6 @@ checks:
     info_when: outcome == 'info'
     keeps: [condition, server_id, may_be_outage, needs_counters]
     message:
-      - when: party == 'operator'
-        text: "{server} {text}; this is for the operator to fix"
       - when: party == 'tenant'
         text: "{server} {text}; this is up to its tenant"
       - "{server} {text}"

@@ -2,7 +2,7 @@
 # ZooKeeper's log.
 checks:
   - id: zookeeper.log.errors
-    asserts: ZooKeeper repeats no warning or error.
+    asserts: ZooKeeper's log is free of recurring warnings and errors.
     guide: [G54]
     subjects: fleet.log_messages
     subject: {kind: server, name: name}

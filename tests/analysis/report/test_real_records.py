@@ -29,13 +29,13 @@ from tests.support.runs.nova_stand_in import openstack
     [
         (
             "connectivity-tcp-dropped",  # the tunnel device of gw1 drops incoming TCP
-            ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "seen working tunnels — except on gw1"],
+            ["loses bridged TCP", "tunnel.protocols", "gw1 → compute2", "working tunnels — except on gw1"],
         ),
         ("connectivity-delayed", ["took 1350 ms", "took 1328 ms"]),  # compute1 delays its tunnel packets
         # The firewall of compute2 accepts one UDP packet a second.
         ("connectivity-udp-rate-limit", ["compute2: the firewall stops some packets of udp/6677"]),
         ("connectivity-no-route-back", ["broken external connectivity"]),  # the upstream router has no route to the cloud
-        ("2015.06-tomcat-stopped", ["which VMs it affects, if any, is not known"]),  # Tomcat runs the API
+        ("2015.06-tomcat-stopped", ["may affect VMs, but none could be identified"]),  # Tomcat runs the API
         ("cloud-edge-disabled-in-neutron", ["last changed 40 s ago"]),
         ("cloud-changed-while-cluster-down", ["change port db1 last changed 30 min ago"]),  # db1 got a floating IP only in Neutron
         ("nova-two-unbound-one-crashed", ["`openstack server start 06c5c38e-0126-44d4-9546-1c2d0fc00403`", "`mm-ctl --bind-port b56aac0d"]),

@@ -88,7 +88,7 @@ LONG = {
     "a policer and a dead spine": Case([*OLD_KERNEL, *POLICER, *DEAD_SPINE], ["spine 10.255.0.2 drops all packets"]),
     "only valid VXLAN passes": Case([*TRAFFIC, *ONLY_VALID_VXLAN], [], screen_says="a policer or filter is likely"),
     "an outage of one second": Case(outage_of_one_second("spine2"), [], screen_says="that has passed"),
-    "a closed port": Case([*TRAFFIC, *OLD_KERNEL, *CLOSED_PORT], [], "seen_working", "their other paths were not probed"),
+    "a closed port": Case([*TRAFFIC, *OLD_KERNEL, *CLOSED_PORT], [], "seen_working", "other paths between them were not probed"),
     "two zones and a lossy cable": Case([*TRAFFIC, *SPARE_ZONE, *LOSSY_CABLE], [f"{LINK} loses"], "degraded"),
     # The hosts remember a path MTU for ten minutes, so these leave a lab that must be built again.
     "a link fragments": Case(NARROW_LINK, []),

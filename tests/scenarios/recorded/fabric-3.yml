@@ -63,7 +63,7 @@ confirmed-only-valid-vxlan:
     outcome: healthy
     warnings: [underlay.paths.fabric@]
     functions: {tunnels: seen_working}
-    screen_says: [a policer or filter is likely, their other paths were not probed]
+    screen_says: [a policer or filter is likely, other paths between them were not probed]
 
 confirmed-policer:
   about: the leaves let each host send 500 datagrams a second to udp/6699
@@ -87,7 +87,7 @@ confirmed-closed-port:
   about: the hosts drop udp/6699, and the VMs lose nothing
   base: confirmed-closed-port
   playbook: analyse
-  truth: {outcome: healthy, warnings: [], functions: {tunnels: seen_working}, screen_says: [their other paths were not probed]}
+  truth: {outcome: healthy, warnings: [], functions: {tunnels: seen_working}, screen_says: [other paths between them were not probed]}
 
 confirmed-two-zones-cable-loses-3:
   about: all hosts are also in an unused zone, and the cable between rack2's leaf and the third spine loses 3 %

@@ -23,7 +23,7 @@ fabric-routed-healthy:
   about: healthy
   base: fabric-routed-healthy
   playbook: analyse
-  truth: {outcome: healthy, causes: [], functions: {tunnels: seen_working}, screen_says: [their other paths were not probed]}
+  truth: {outcome: healthy, causes: [], functions: {tunnels: seen_working}, screen_says: [other paths between them were not probed]}
 
 fabric-routed-nexthop-objects-only:
   about: healthy, with net.ipv4.nexthop_compat_mode=0. The record lacks the nexthop objects

@@ -13,7 +13,7 @@ past-five-faults:
       - Until 2026-12-31 16:39 UTC, BGP network 203.0.113.0/24 of router edge had subnet 203.0.113.0/24
       - port pub1 was changed at 16:28:57 UTC
       - port app2 was changed at 16:30:38 UTC
-    screen_never_says: [or a reference to it, pub1-prod]
+    screen_never_says: [or a related object, pub1-prod]
 
 past-zookeeper-stopped:
   about: all was repaired; then ZooKeeper was stopped, and both agents ended (smoke)

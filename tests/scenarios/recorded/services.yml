@@ -17,7 +17,7 @@ services-healthy:
   about: two load balancers, a VPN, QoS, a mirror, a firewall and a trunk all work; compute1 keeps an old report about web2
   base: services-healthy
   playbook: analyse
-  truth: {outcome: healthy, causes: [], functions: {balancers: not_tested, vpns: not_tested}, screen_says: [2 of 2 up by their own state]}
+  truth: {outcome: healthy, causes: [], functions: {balancers: not_tested, vpns: not_tested}, screen_says: [2 of 2 reported as up]}
 
 services-v1-monitor-healthy:
   about: healthy, with a version 1 health monitor on gw1

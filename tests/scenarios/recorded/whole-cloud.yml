@@ -122,7 +122,7 @@ cloud-path-mtu-1400:
   truth:
     outcome: faults
     causes: [underlay.mtu.path@compute1, underlay.mtu.path@gw1]
-    screen_says: [broken tunnels, '— for 7 VMs: cause 1']
+    screen_says: [broken tunnels, '— for 7 VMs; see cause 1']
 
 cloud-agent-handles-no-packets:
   about: the packet thread of compute1's agent has stood still for 3 minutes; process, watchdog and ZooKeeper session live; no new connection of its 3 VMs works

@@ -13,6 +13,7 @@ from typing import Any
 
 from ..run import errors
 from ..run.outcome import RunOutcome
+from ..texts.plain import hosts as list_hosts
 from ..texts.plain import plain
 from . import early_end
 from .base import BaseAction
@@ -116,7 +117,7 @@ class ActionModule(BaseAction):
             message = f"{host} passes only because midonet_accept_incomplete is set. Without it: {reason}"
             self.note(message)
             return {"msg": message}
-        return {"msg": "nothing at or above the threshold"}
+        return {"msg": f"{list_hosts(hosts)} passed the checks of the role {role}"}
 
     def on_error(self, result: dict[str, Any]) -> dict[str, Any]:
         """Return the task result for an error. A standalone role reports an ordinary failure, so that the user's `rescue` works."""

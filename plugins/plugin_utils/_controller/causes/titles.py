@@ -85,7 +85,7 @@ def _title(group: FindingGroup, traits: ByCheck[Traits], witnesses_by_check: _Wi
             return _title_of_host(group, other_message_count)
         case "fleet":
             example = and_more(message, other_message_count)
-            return f"{group.in_common}: {example}; they are {join_names(group.hosts)}, so suspect something they share, or the check itself"
+            return f"{group.in_common}: {example}; it affects {join_names(group.hosts)}, so look for a common cause or a false alarm"
         case "object" | "message":
             return _title_of_object(group, message)
         case _:

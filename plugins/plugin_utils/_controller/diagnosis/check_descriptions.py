@@ -13,6 +13,13 @@ from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
 
 _PROPER_NOUNS = ("Cassandra", "Neutron", "Nova")  # names such as ZooKeeper are recognised by their inner capitals
+NEUTRON_SYNC_CHECK = "topology.sync"
+# Shorter forms of what records store if there are no credentials for Neutron.
+_NO_LOGIN_ON_API_HOST = "the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)"
+_NO_NEUTRON_LOGIN = {
+    _NO_LOGIN_ON_API_HOST: "no clouds.yaml or /root/admin-openrc on the API host",
+    f"the controller has no OS_* or clouds.yaml; {_NO_LOGIN_ON_API_HOST}": "no clouds.yaml or OS_* on the controller or API host",
+}
 
 
 def label(check: str, details: CheckDetails) -> str:
@@ -22,7 +29,7 @@ def label(check: str, details: CheckDetails) -> str:
 
 def why(reason: str) -> str:
     """Format the reason for missing data for display, replacing command IDs with their labels."""
-    return plain(with_labels(reason))
+    return _NO_NEUTRON_LOGIN.get(reason) or plain(with_labels(reason))
 
 
 def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
@@ -36,9 +43,11 @@ def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
     """
     if len(checks) > 1:
         what = count(len(checks), "check")
-        return sentence(t"not checked: {what} on {host_names}: {why(reason)}", t"not checked: {what}: {why(reason)}")
+        return sentence(t"{what} could not run on {host_names}: {why(reason)}", t"{what} could not run: {why(reason)}")
+    if NEUTRON_SYNC_CHECK in checks and reason in _NO_NEUTRON_LOGIN:  # common, and on every screen of such a cloud
+        return f"Neutron was not compared with MidoNet: {why(reason)}"
     question = _whether_clause(*checks)
-    return sentence(t"not checked: {question} ({host_names}): {why(reason)}", t"not checked: {question}: {why(reason)}")
+    return sentence(t"could not check {question} ({host_names}): {why(reason)}", t"could not check {question}: {why(reason)}")
 
 
 def _whether_clause(check: str) -> str:
@@ -67,7 +76,7 @@ def perhaps_from(suspect: PossibleCause, details: CheckDetails) -> str:
     was_evaluated = suspect["checked"]
     if not was_evaluated:
         gap = not_checked([suspect["check"]], hosts(suspect["hosts"]), suspect["reason"])
-        return f"may be a symptom of something {gap}"
+        return f"may be only a symptom; {gap}"
     check = label(suspect["check"], details)
     reason = why(suspect["reason"])
     return sentence(

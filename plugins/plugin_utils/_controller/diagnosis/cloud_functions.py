@@ -36,7 +36,7 @@ _WHY_NOT_OFFERED = {
     "tunnels": "the cloud has a single agent",
     "outside": "no virtual router has an uplink",
     "dhcp": "no network has a DHCP subnet",
-    "metadata": "the agents do not serve it; other proxies were not tested",
+    "metadata": "MidoNet does not serve it; other proxies were not tested",
 }
 WHY_IDLE: dict[str, str] = {
     "tunnels": "no tunnel traffic was observed in both directions",
@@ -151,9 +151,9 @@ class Functions:
         vms = [self._impact.by_port[port] for cause in causes for port in affected_ports(cause, function)]
         where = sentence(t"for {count_vms(vms):VM}", t"") or self._format_host_share(function, failing & self._hosts_providing[function])
         detail = (
-            sentence(t"{where}: causes {numbers_text}", t"causes {numbers_text}")
+            sentence(t"{where}; see causes {numbers_text}", t"see causes {numbers_text}")
             if len(numbers) > 1
-            else sentence(t"{where}: cause {numbers_text}", t"cause {numbers_text}")
+            else sentence(t"{where}; see cause {numbers_text}", t"see cause {numbers_text}")
         )
         loss_ratios = [root["values"].get(TOLERABLE_LOSS) or 0 for cause in causes for root in cause["findings"]]
         if all(loss_ratios):
@@ -188,7 +188,7 @@ class Functions:
                 fix=_FIX_FOR_UNKNOWN,
             )
         return _Assessment(
-            "not_tested", f"{total:,} of {total:,} up by their own state", fix="open a connection through one of them; no run does that"
+            "not_tested", f"{total:,} of {total:,} reported as up", fix="open a connection through one of them; no run does that"
         )
 
     # Unknown
@@ -259,8 +259,8 @@ class Functions:
             return None
         host = vms[0].host or "a host outside this run"
         detail = sentence(
-            t"nothing shows that {vms[0].name} on {host} has its network, nor {count_vms(vms) - 1:other}",
-            t"nothing shows that {vms[0].name} on {host} has its network",
+            t"could not confirm that {vms[0].name} on {host} and {count_vms(vms) - 1:other VM} are connected",
+            t"could not confirm that {vms[0].name} on {host} is connected",
         )
         fix = f"run midonet.diagnostics.locate with -e midonet_vm={vms[0].port}, and without --limit"
         return _Assessment("unknown", detail, {vm.host for vm in vms} - {""}, fix)
@@ -304,7 +304,7 @@ class Functions:
             return None
         if unchecked := self._unchecked_ways_to_break(function):
             gap = gaps.main_gap(unchecked, {finding.check for finding in unchecked}, (), self._inputs.hosts)
-            detail = f"traffic showed it {self._format_host_share(function, seen_on)}, but {gap['text']}"
+            detail = f"worked {self._format_host_share(function, seen_on)}, but evidence is missing: {gap['text']}"
             return _Assessment(
                 "not_tested",
                 detail,
@@ -312,13 +312,13 @@ class Functions:
                 gap["fix"] or _FIX_FOR_UNKNOWN,
             )
         pairs = self._inputs.tested_pairs if function == "tunnels" else 0
-        shown_by = listed(sorted(set(evidence_by_check.values())))
+        shown_by = f"confirmed by {listed(sorted(set(evidence_by_check.values())))}"
         where = self._format_host_share(function, seen_on)
-        detail = sentence(t"by {shown_by}, {where}; {pairs:host pair} tested", t"by {shown_by}, {where}", t"by {shown_by}")
+        detail = sentence(t"{shown_by} {where}; {pairs:host pair} tested", t"{shown_by} {where}", t"{shown_by}")
         if self._has_unprobed_paths(function):
-            detail = f"{detail}; their other paths were not probed"
+            detail = f"{detail}; other paths between them were not probed"
         age_s = min(self._inputs.evidence_ages_s.get(check, 0) for check in evidence_by_check)
-        return _Assessment("seen_working", sentence(t"{detail}; last {age_s} s before this run", t"{detail}"), seen_on)
+        return _Assessment("seen_working", sentence(t"{detail}; last seen {age_s} s before this run", t"{detail}"), seen_on)
 
     def _has_unprobed_paths(self, function: Function) -> bool:
         return function == "tunnels" and any(info.unprobed_racks for info in self._findings_by_status.get("info", ()))
@@ -415,7 +415,7 @@ class Functions:
         checks_in_run = inputs.assertion_by_check.keys()
         skipped_roles = {role for check, role in self._needed_checks(function).items() if check not in checks_in_run} - {_OPTIONAL_ROLE}
         if skipped_roles:
-            return _Assessment("left_out", f"it needs more layers: {', '.join(sorted(skipped_roles))}")
+            return _Assessment("left_out", f"this run skips the layers that it needs: {', '.join(sorted(skipped_roles))}")
         if not self._hosts_providing[function]:
             return _Assessment("left_out", "no host of this run provides it")
         if function == "tunnels" and len(self._hosts_providing[function]) == 1:

@@ -31,6 +31,7 @@ from ..topology.explain.events import Event
 from ..topology.model.history import as_datetime
 from .expectations import summarise_expectations
 
+NO_VM_AFFECTED = "no VM is affected"  # incidents store it, and their timeline reads it back
 _MAX_NAMED = 3  # VMs or projects
 
 FindingKey = tuple[str, Subject]
@@ -172,13 +173,13 @@ def impact_of(cause: NumberedCause) -> str:
     impact = cause["impact"]
     if impact["only_capacity"]:
         remaining_redundancy = impact["remaining_redundancy"]
-        return "; ".join(["no VM is affected", *remaining_redundancy])
+        return "; ".join([NO_VM_AFFECTED, *remaining_redundancy])
     parts = list(filter(None, [_impact_on_expectations(cause)]))
     if impact["vm_count"]:
         parts.insert(0, sentence(t"affects {impact['vm_count']:VM}: {plain(_name_affected(impact))}", t"affects {impact['vm_count']:VM}"))
     elif impact["functions"]:
-        parts.insert(0, "which VMs it affects, if any, is not known")
-    return "; ".join(parts) or "nothing shows that a VM has lost connectivity"
+        parts.insert(0, "may affect VMs, but none could be identified")
+    return "; ".join(parts) or "no VM is known to be affected"
 
 
 def _impact_on_expectations(cause: CauseEntry) -> str:
@@ -223,7 +224,7 @@ def _name_projects(impact: ImpactEntry) -> str:
 
 
 def describe_function(function: FunctionStatus) -> str:
-    """Format a cloud function's status, such as "DHCP: seen working; by test packets, on 3 of 3 hosts"."""
+    """Format a cloud function's status, such as "DHCP: working; confirmed by test packets on 3 of 3 hosts"."""
     return f"{FUNCTION_NAMES[function['name']]}: {FUNCTION_STATE_NAMES[function['state']]}; {function['detail']}"
 
 

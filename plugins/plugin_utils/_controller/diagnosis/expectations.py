@@ -17,7 +17,7 @@ STATE_NAMES = {
     "broken": "broken",
     "waived": "broken but waived",
     "unknown": "not verified",
-    "left_out": "left out",
+    "left_out": "not checked",
 }
 
 

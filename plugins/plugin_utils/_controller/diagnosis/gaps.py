@@ -205,7 +205,7 @@ def unmet_requirements(functions: Iterable[FunctionStatus]) -> list[NotChecked]:
     """Return a coverage gap for each cloud function that midonet_require names and that was not seen working."""
     unmet = (function for function in functions if function["required"] and function["state"] != "seen_working")
     return [
-        {"text": f"required, but not seen working: {describe_function(function)}", "hosts": [], "fix": function["fix"]}
+        {"text": f"required, but not confirmed to work: {describe_function(function)}", "hosts": [], "fix": function["fix"]}
         for function in unmet
     ]
 

@@ -31,7 +31,7 @@ _HOST_RESPONDED = "meta.host.answered"
 _OBJECTIONS = {
     "vital": "the whole cloud depends on what has failed",
     "vms": "it would hide affected VMs",
-    "function": "it would hide a broken function",
+    "function": "it would hide a broken network service",
     "service": "it would hide a service that is down",
     "clients": "the server still serves clients",
 }

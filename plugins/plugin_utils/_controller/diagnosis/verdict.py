@@ -168,7 +168,7 @@ def summarise_functions(diagnosis: Diagnosis) -> str:
         number = sum(function["state"] == state for function in diagnosis["functions"])
         if number:
             state_text = FUNCTION_STATE_NAMES[state]
-            parts.append(f"{number:,} {state_text}" if parts else sentence(t"{number:function} {state_text}"))
+            parts.append(f"{number:,} {state_text}" if parts else sentence(t"{number:network service} {state_text}"))
     services = _degraded_services(diagnosis["functions"])
     untested_vms = sentence(t"{diagnosis['vms'].get('not_tested', 0):VM} not tested", t"")
     return "; ".join(filter(None, (*services, ", ".join(parts), untested_vms, diagnosis["verdict"]["scope"])))
@@ -202,9 +202,9 @@ def _line_without_fault(outcome: str, unexplained: int) -> str:
         case "degraded":
             return "degraded"
         case "partial":
-            return sentence(t"partial: no fault found; {unexplained:message is} unexplained", t"partial: no fault found")
+            return sentence(t"partial: no fault found; {unexplained:unexplained log message}", t"partial: no fault found")
         case "unexplained":
-            return sentence(t"nothing measured has failed; {unexplained:message is} unexplained")
+            return sentence(t"no check failed; {unexplained:unexplained log message}")
         case _:
             return "healthy: no fault found"
 
@@ -286,7 +286,7 @@ def headline(diagnosis: Diagnosis) -> tuple[str, str]:
         services = "; ".join(_degraded_services(diagnosis["functions"]))
         return "warn", f"Degraded: {services}. No fault of the cloud was found."
     if result == UNEXPLAINED:
-        return "warn", sentence(t"Nothing measured has failed; {len(diagnosis['unexplained']):message is} unexplained.")
+        return "warn", sentence(t"No check failed, but the logs have {len(diagnosis['unexplained']):unexplained message}.")
     if result == PARTIAL:
         return "warn", _partial_headline(diagnosis)
     return "pass", "Healthy: no fault found."

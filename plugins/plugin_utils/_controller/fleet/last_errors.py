@@ -126,12 +126,12 @@ def _remedy(fleet: Fleet, host: Host, service: Service, error_text: str) -> str 
     if is_refuted(fleet, host, known_message):
         return (
             (
-                f"This run no longer finds what the log complains of, so restart the service on {host.name}, which interrupts its work. "
+                f"The logged problem is no longer present, so restart the service on {host.name}, which interrupts its work. "
                 f"If the error returns: {known_message.remedy}."
             )
             if is_running
             else (
-                f"This run no longer finds what the log complains of, so start the service on {host.name} again. If the error returns: "
+                f"The logged problem is no longer present, so start the service on {host.name} again. If the error returns: "
                 f"{known_message.remedy}."
             )
         )

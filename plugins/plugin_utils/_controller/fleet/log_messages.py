@@ -313,7 +313,8 @@ def _summarise(host: Host, service: str, group: MessageGroup, known_message: Kno
         return f"{consequence}; {writer} logs this about every {period}, last {age} ago"
     if not group["ongoing"]:
         return sentence(
-            t"{writer} logged ({times:time}, last {age} ago) a sign that {consequence}", t"{writer} logged ({times:time}, last {age} ago)"
+            t"a log suggests that {consequence}; {writer} logged ({times:time}, last {age} ago)",
+            t"{writer} logged ({times:time}, last {age} ago)",
         )
     span = duration(max(1, group["span_s"]))
     return sentence(

@@ -80,7 +80,7 @@ class _DiagnosisCollector(Collector):
             outcomes.add_metric([name], name == outcome)
         yield outcomes
 
-        functions = _gauge("function_state", "1 for the state of each function of the cloud, and 0 for the others.", "function", "state")
+        functions = _gauge("function_state", "1 for the state of each network service, and 0 for the others.", "function", "state")
         for function in diagnosis["functions"]:
             for state in get_args(FunctionState):
                 functions.add_metric([function["name"], state], state == function["state"])

@@ -117,6 +117,8 @@ class _Screen(TerminalPage):
             self.blank()
         if not playbook_named(diagnosis["kind"]).is_role:  # a single role checks hardly any of the functions
             self._add_functions(diagnosis["functions"], self._reasons_shown(diagnosis))
+            if _lacks_traffic(diagnosis):
+                self.put("    ", "To test with real packets, run midonet.diagnostics.connectivity.", "dim")
         if has_sections:
             self.blank()
         self._add_errors_gaps_and_notes(diagnosis)
@@ -453,8 +455,8 @@ class _Screen(TerminalPage):
             names = set().union(*(group["hosts"] for group in omitted))
             checks = set().union(*(group["checks"] for group in omitted))
             text = sentence(
-                t"… and {len(checks):check} on {len(names):host}, for {len(omitted):other reason}",
-                t"… and {len(checks):check}, for {len(omitted):other reason}",
+                t"… and {len(checks):check} could not run on {len(names):host}, for {len(omitted):other reason}",
+                t"… and {len(checks):check} could not run, for {len(omitted):other reason}",
             )
             self.put(" ?  ", text, "yellow", max_lines=1)
 
@@ -481,6 +483,12 @@ class _Screen(TerminalPage):
             self.line("next    ", f"{plain(step['why'])}: {plain(step['action'])}")
         if report:
             self.line("report  ", plain(report))
+
+
+def _lacks_traffic(diagnosis: Diagnosis) -> bool:
+    """Return whether a run is healthy although no traffic has shown any function working."""
+    states = {function["state"] for function in diagnosis["functions"]}
+    return diagnosis["verdict"]["outcome"] == HEALTHY and "not_tested" in states and "seen_working" not in states
 
 
 def _gaps_under_headline(diagnosis: Diagnosis) -> Sequence[NotChecked]:

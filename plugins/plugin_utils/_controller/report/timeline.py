@@ -67,6 +67,7 @@ def drawing(timeline: Sequence[Mapping[str, Any]]) -> dict[str, Any]:
             {
                 **row,
                 "kind": "bad",
+                "status": "",
                 "watch": outage_bar(row["start_s"], row["start_s"] + row["watched_s"]),
                 "bars": [outage_bar(*span) for span in row["outages"]],
             }

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from string.templatelib import Interpolation, Template
 
 # Any other noun takes an "s".
-_PLURALS = {"check needs": "checks need", "message is": "messages are", "prefix": "prefixes"}
+_PLURALS = {"check needs": "checks need", "prefix": "prefixes"}
 # What something is used for, and the states of a BGP session. A check writes them with {used_for:words}.
 _TERMS = {
     "idle_admin": "idle after a shutdown",

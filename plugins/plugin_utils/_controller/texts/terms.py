@@ -19,7 +19,7 @@ FUNCTION_NAMES = {
     "outside": "external connectivity",
     "dhcp": "DHCP",
     "metadata": "metadata",
-    "changes": "making changes",
+    "changes": "creating ports",
     "balancers": "load balancers",
     "vpns": "VPNs",
     "vteps": "hardware VTEPs",
@@ -27,14 +27,15 @@ FUNCTION_NAMES = {
     "insertion": "service insertion",
     "fip64": "FIP64",
 }
+# Checks have the same words for the same states. A function's detail says whether evidence is missing or the run has left it out.
 FUNCTION_STATE_NAMES = {
-    "seen_working": "seen working",
+    "seen_working": "working",
     "not_tested": "not tested",
     "degraded": "degraded",
     "broken": "broken",
-    "unknown": "unknown",
-    "not_offered": "not offered",
-    "left_out": "left out",
+    "unknown": "not checked",
+    "not_offered": "not applicable",
+    "left_out": "not checked",
 }
 COLLECTION_STATE_NAMES = {
     "complete": "complete output",

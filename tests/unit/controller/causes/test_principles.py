@@ -642,7 +642,7 @@ THREE_OF_SIX_CLOCKS_FAIL = [finding("underlay.time.synced", "fail" if host in "a
 def test_the_same_failure_on_half_of_the_fleet_is_one_inferred_cause() -> None:
     [cause] = causes_of(THREE_OF_SIX_CLOCKS_FAIL)
     assert (cause.grouped_by, cause.group, cause.certainty) == ("fleet", "3 of 6 hosts", "inferred")
-    assert "suspect something they share, or the check itself" in cause.description
+    assert "look for a common cause or a false alarm" in cause.description
 
 
 def test_the_same_failure_on_a_third_of_the_fleet_is_a_cause_on_each_host() -> None:

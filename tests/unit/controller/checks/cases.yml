@@ -1408,7 +1408,7 @@
 - check: agent.metadata.requests
   edits:
     - {hosts: [c1], command: agent.log, replace: [["+0900\n", "+0900\n2026.11.22 11:52:25.123 ERROR [qtp1-78] metadata -  Unexpected HTTP response: com.sun.jersey.api.client.UniformInterfaceException: GET http://192.0.2.10:8775/latest/meta-data/ returned a response status of 403 Forbidden\n"]]}
-  expect: {status: warn, host: c1, says: none has been seen to succeed}
+  expect: {status: warn, host: c1, says: no success was seen}
 - check: agent.metadata.requests
   edits:
     - {hosts: [c1], command: agent.log, failure: timeout}
@@ -3307,7 +3307,7 @@
   edits:
     - {hosts: [c2], command: overlay.datapath, replace: [[172.16.0.11 to, 172.16.0.11 from]]}
     - {hosts: [c1], command: overlay.datapath, replace: [[172.16.0.12 to, 172.16.0.12 from]]}
-  expect: {status: info, host: fleet, says: the others had no active flow}
+  expect: {status: info, host: fleet, says: the others were idle}
 - check: overlay.tunnel.tested
   topology_from: api
   edits:

@@ -112,7 +112,7 @@ def test_the_verbose_screen_omits_no_cause_warning_or_gap() -> None:
 def test_the_reason_of_a_gap_is_repeated_only_for_further_hosts(hosts_of_checks: list[str], times: int) -> None:
     """The same timeout on c1 is a gap of the verdict, the state of a function, and the reason of two unknown checks."""
     result = diagnosis(healthy_fleet())
-    text = "not checked: 2 checks on c1: the ping to tunnel peers timed out"
+    text = "2 checks could not run on c1: the ping to tunnel peers timed out"
     result["verdict"] |= {"outcome": "incomplete", "not_checked": [{"text": text, "hosts": ["c1"], "fix": ""}]}
     result["functions"] = [{"name": "tunnels", "state": "unknown", "detail": text}]
     result["unknown"] = [{"reason": "underlay.ping timed out", "checks": ["a.b", "a.c"], "hosts": hosts_of_checks, "unresponsive": False}]

@@ -474,7 +474,7 @@ def _mark_unconfirmed(finding: Finding, why_open: str, check_config: CheckConfig
     remedy = (
         "run again while that traffic flows, or test the agent with midonet.diagnostics.connectivity"
         if why_open == "idle"
-        else "run again; if many hosts differ, choose some of them with --limit"
+        else "run again; if many hosts are affected, check a few at a time with --limit"
     )
     return replace(finding, status="unknown", state=_unconfirmed_state(finding), message=reason, reason=reason, remedy=remedy, values={})
 

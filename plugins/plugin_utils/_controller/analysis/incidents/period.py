@@ -12,6 +12,7 @@ from typing import Literal
 
 from msgspec import Struct
 
+from ...diagnosis.entries import NO_VM_AFFECTED
 from ...record.incidents import Ending, Incident, IncidentLog, PastRun
 from ...texts import plain, sentence
 
@@ -84,11 +85,9 @@ class History(Struct, frozen=True):
             return f"since {start_text}"
         return f"{start_text} to {_clock(end, has_date=not is_one_day)}"
 
-    def line(self, incident: Incident) -> str:
-        """Describe an incident in one line, such as "03:12 to 03:57, 3 VMs, the tunnel between compute1 and gw2 is broken"."""
-        is_critical = bool(incident.critical_since) and "affected VMs unknown"
-        impact = sentence(t"{incident.vm_count:VM}", t"{is_critical}", t"no VM known to be affected")
-        return plain.plain(f"{self.span(incident.first_seen, incident.ended)}, {impact}, {incident.title}")
+    def heading(self, incident: Incident) -> str:
+        """Give an incident's time and its worst impact, such as "03:12 to 03:57: outage, 3 VMs"."""
+        return plain.plain(f"{self.span(incident.first_seen, incident.ended)}: {_describe_impact(incident)}")
 
     def state(self, incident: Incident) -> str:
         """Say how an incident ended, or for how long it has gone unchecked."""
@@ -96,6 +95,27 @@ class History(Struct, frozen=True):
             return plain.plain(_describe_ending(incident.ending, incident.reason))
         unchecked = plain.period((self.end - incident.last_seen).total_seconds())
         return plain.plain(sentence(t"open, last seen {unchecked} ago: {incident.reason}", t"open, last seen {unchecked} ago"))
+
+
+def status_of(incident: Incident) -> Literal["open", "fixed", "ended"]:
+    """Return an incident's status in one word. "ended" means that no run has confirmed a fix."""
+    if not incident.ended:
+        return "open"
+    return "fixed" if incident.ending == "fixed" else "ended"
+
+
+def _describe_impact(incident: Incident) -> str:
+    """Say whether an incident has been an outage at any time, or else what it cost when it was last seen."""
+    if incident.functions or incident.vm_count:
+        return sentence(t"outage, {incident.vm_count:VM}", t"outage, affected VMs unknown")
+    if incident.critical_since:
+        return "broken expectation"
+    certainty, _separator, remaining_redundancy = incident.impact.partition("; ")
+    if certainty != NO_VM_AFFECTED:
+        return "no known outage"
+    if not remaining_redundancy:
+        return "no outage"
+    return "lost redundancy" if incident.ended else f"lost redundancy, {remaining_redundancy}"
 
 
 def _clock(time: datetime, has_date: bool) -> str:

@@ -8,12 +8,13 @@ from datetime import UTC, datetime
 from typing import Any
 
 from ...grouping import group_by
-from ...record.incidents import IncidentLog
+from ...record.incidents import Incident, IncidentLog
 from ...report.timeline import extent
-from .period import DEFAULT_PERIOD, History
+from .period import DEFAULT_PERIOD, History, status_of
 
 _MAX_ROWS = 40
 _MAX_NAMED_GAPS = 5
+_TONES_IF_OVER = {"fixed": "pass", "ended": "plain"}
 
 
 def drawing(log: IncidentLog | None) -> dict[str, Any]:
@@ -32,14 +33,22 @@ def drawing(log: IncidentLog | None) -> dict[str, Any]:
         return x, width, f"{history.span(start, until)} UTC"
 
     def row(label: str, pattern: str, bars: list[tuple[float, float, str]], kind: str) -> dict[str, Any]:
-        return {"host": "", "label": label, "pattern": pattern, "watch": None, "bars": bars, "kind": kind}
+        return {"host": "", "label": label, "pattern": pattern, "watch": None, "bars": bars, "kind": kind, "status": ""}
+
+    def incident_row(incident: Incident) -> dict[str, Any]:
+        status = status_of(incident)
+        severity = "fail" if incident.critical_since else "warn"
+        label = f"{history.heading(incident)}. Cause: {incident.title}"
+        pattern = "" if status == "fixed" else f"({history.state(incident)})"
+        return {
+            **row(label, pattern, [bar_of(incident.first_seen, incident.ended)], "incident"),
+            "status": status,
+            "status_tone": _TONES_IF_OVER.get(status, severity),
+            "severity": severity,
+        }
 
     shown = sorted(incidents, key=lambda incident: incident.ended or end)[-_MAX_ROWS:]
-    rows = [
-        row(history.line(incident), f"({history.state(incident)})", [bar_of(incident.first_seen, incident.ended)], "bad")
-        for incident in incidents
-        if incident in shown
-    ]
+    rows = [incident_row(incident) for incident in incidents if incident in shown]
     for gaps in group_by(history.gaps, lambda gap: gap.kind).values():
         bars = [bar_of(gap.start, gap.end) for gap in gaps]
         rows.append(row(gaps[0].label, ", ".join(text for _x, _width, text in bars[-_MAX_NAMED_GAPS:]), bars, "unseen"))

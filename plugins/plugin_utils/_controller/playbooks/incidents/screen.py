@@ -9,10 +9,12 @@ from typing import Any
 
 import msgspec
 
-from ...analysis.incidents.period import Gap, History
+from ...analysis.incidents.period import Gap, History, status_of
 from ...record.incidents import Incident
 from ...report.terminal_page import TerminalPage
 from ...texts import plain, sentence
+
+_STATUS_WIDTH = len("fixed  ")
 
 
 def entry(history: History, kept_records: set[str]) -> dict[str, Any]:
@@ -56,15 +58,17 @@ def screen(history: History, kept_records: dict[str, str], close_command: str, w
     for event in sorted(events, key=lambda event: event.start if isinstance(event, Gap) else event.first_seen):
         page.blank()
         if isinstance(event, Gap):
-            page.put("", f"{history.span(event.start, event.end)}, {event.label}", "yellow")
+            page.put(f"{'gap':<{_STATUS_WIDTH}}", f"{history.span(event.start, event.end)}: {event.label}", "yellow")
         else:
             _add_incident(page, history, event, kept_records.get(event.first_record, "no longer kept"), close_command)
     return page.text()
 
 
 def _add_incident(page: TerminalPage, history: History, incident: Incident, record: str, close_command: str) -> None:
-    page.put("", history.line(incident), "" if incident.ended else "red")
-    page.put(page.label("state"), f"{history.state(incident)}; {f'incident {incident.id}'}")
+    style_if_open = "red" if incident.critical_since else "yellow"
+    page.put(f"{status_of(incident):<{_STATUS_WIDTH}}", history.heading(incident), "" if incident.ended else style_if_open)
+    page.put(page.label("cause"), plain.plain(incident.title))
+    page.put(page.label("state"), f"{history.state(incident)}; incident {incident.id}")
     page.line(page.label("record"), plain.plain(record))
     if incident.ended:
         return

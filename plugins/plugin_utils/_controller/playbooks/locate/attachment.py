@@ -131,7 +131,7 @@ class HostedPort(Struct, frozen=True):
             )
         collection = self.facts["about"]["libvirt"]
         if collection["state"] in ("known", "not_applicable"):
-            return Stage("guest", Status.SKIPPED, "libvirt shows no VM for this port on the host that it is bound to")
+            return Stage("guest", Status.SKIPPED, f"libvirt on {self.vm['host']} shows no VM with this port")
         text = f"libvirt's state could not be read: {why(collection['reason'] or '')}"
         return Stage("guest", Status.UNKNOWN, text, fix="Run locate again with --become.")
 

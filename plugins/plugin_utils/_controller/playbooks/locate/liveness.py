@@ -39,7 +39,7 @@ def address_stages(hosted_port: HostedPort, probes: Sequence[VmProbe]) -> list[S
     """
     vm = hosted_port.vm
     if hosted_port.link is None:
-        return [Stage("address", Status.UNCONFIRMED, "nothing shows whether the VM has its address")]
+        return [Stage("address", Status.UNCONFIRMED, "could not confirm that the VM has its IP address")]
     if not hosted_port.link["carrier"]:
         return [Stage("address", Status.BROKEN, "nothing is attached to its tap", fix=f"Check whether its VM runs on {vm['host']}.")]
     # Our ARP probes have no sender address, unlike the VM's own ARP requests, which are in the same list.
@@ -119,7 +119,7 @@ def _stage_from_traffic(hosted_port: HostedPort, tap: Link) -> Stage:
     fix = "Run locate with -e midonet_probe=true, which probes the VM by ARP." if any(map(is_ipv4, hosted_port.vm["addresses"])) else ""
     samples = list(_frame_counts(hosted_port, tap))
     if not samples:
-        return Stage("address", Status.UNCONFIRMED, "nothing shows whether the VM has its address", fix=fix)
+        return Stage("address", Status.UNCONFIRMED, "could not confirm that the VM has its IP address", fix=fix)
     frames = max(samples, key=lambda sample: sample.seconds)
     if frames.to_vm >= _MIN_FRAMES and not frames.from_vm:
         return Stage(
@@ -133,8 +133,8 @@ def _stage_from_traffic(hosted_port: HostedPort, tap: Link) -> Stage:
         return Stage("address", Status.SUSPECT, "the VM has never sent a frame on this tap", owner="guest", fix=fix)
     seconds = round(frames.seconds)
     text = sentence(
-        t"the VM sent frames ({frames.from_vm} in {seconds} s), but nothing shows whether it has its address",
-        t"the VM was idle for {seconds} s, so nothing shows whether it has its address",
+        t"the VM sent frames ({frames.from_vm} in {seconds} s), but they do not show whether it has its IP address",
+        t"the VM was idle for {seconds} s, so it is not known whether it has its IP address",
     )
     return Stage("address", Status.UNCONFIRMED, text, fix=fix)
 

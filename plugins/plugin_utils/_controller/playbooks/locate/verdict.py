@@ -245,7 +245,8 @@ def decide(stages: Sequence[Stage]) -> VmVerdict:
         "the VM has its address, and no fault was found between it and the uplinks",
         fix=(
             'If the service that fails is not listed under "groups", the tenant must allow it. '
-            "If it is, look inside the VM or beyond the uplinks: trace with -e midonet_capture=true tells which, while the client tries."
+            "If it is, look inside the VM or beyond the uplinks. "
+            "To find out which, run trace with -e midonet_capture=true while the client connects."
         ),
     )
     return VmVerdict(outcome, None, "Action: none; no fault was found in what was tested", [works, untested])

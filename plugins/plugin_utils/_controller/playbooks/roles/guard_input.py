@@ -94,7 +94,7 @@ def _last_gateways(groups: Iterable[RedundancyGroup], members: Mapping[str, list
         if host in members.get("gateway", ()):
             others = plain.hosts(set(group.members) - {host})
             yield Gap(
-                text=f"{host} is the last working member of the group gateway: nothing shows that {others} would take over.",
+                text=f"{host} is the last working member of the group gateway: it is not confirmed that {others} would take over.",
                 hosts=[host],
                 concerns_group=False,
             )

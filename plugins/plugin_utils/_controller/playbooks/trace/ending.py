@@ -6,8 +6,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ...diagnosis.check_descriptions import NEUTRON_SYNC_CHECK, why
 from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
-from ...record.commands import with_labels
 from ...record.diagnosis import Diagnosis
 from ...record.record import Record, RecordError
 from ...report.terminal_page import TerminalPage
@@ -15,7 +15,6 @@ from ...run.record_dir import short_path
 from ...run.state import Invocation, RunState
 from ...texts import sentence
 from ...texts.plain import hosts as list_hosts
-from .conclude.causes import NEUTRON_SYNC_CHECK
 from .observe.tool_results import ToolResults
 
 _REPLAY_CHECK = "agent.flows.replayed"
@@ -52,7 +51,7 @@ def notes_of(record: Record, tool_results: Mapping[str, ToolResults], diagnosis:
         notes.append(("libvirt", message))
     for unknown in diagnosis["unknown"]:
         if unknown["checks"] == [NEUTRON_SYNC_CHECK]:
-            notes.append(("Neutron", f"not compared with MidoNet: {with_labels(unknown['reason'])}"))
+            notes.append(("Neutron", f"not compared with MidoNet: {why(unknown['reason'])}"))
             break
     return notes
 
@@ -71,10 +70,7 @@ def set_outcome(run: RunState, diagnosis: Diagnosis, verdict: str, last_line: st
     scope["hosts_left_out"] = 0
     if verdict == HEALTHY and is_partial(scope):
         verdict = PARTIAL
-        last_line = (
-            f"{sentence(t'partial: no fault found; {0:message is} unexplained', t'partial: no fault found')}; "
-            f"{describe_scope(run.record.run, scope)}"
-        )
+        last_line = f"partial: no fault found; {describe_scope(run.record.run, scope)}"
     outcome = run.outcome
     outcome.verdict = verdict
     outcome.fails = exceeded(verdict, run.options.fail_on, run.options.accept_incomplete, has_unexplained=False)

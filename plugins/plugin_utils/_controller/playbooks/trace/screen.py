@@ -109,7 +109,8 @@ def _one_step_per_direction(steps: Sequence[Mapping[str, Any]], conclusion: str)
         devices = ", ".join(device for device, _steps in groupby(in_direction, itemgetter("device")))
         final_step = next((step for step in in_direction if step["stops"]), in_direction[-1])
         repeats_conclusion = final_step["stops"] and final_step["text"] in conclusion
-        yield {**final_step, "device": devices, "headers": "", "text": "stops there" if repeats_conclusion else final_step["text"]}
+        text = "stopped; see the reason below" if repeats_conclusion else final_step["text"]
+        yield {**final_step, "device": devices, "headers": "", "text": text}
 
 
 def packets_pass_step(simulation: Mapping[str, Any], step: Mapping[str, Any]) -> bool | None:

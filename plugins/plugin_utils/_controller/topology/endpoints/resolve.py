@@ -242,7 +242,7 @@ def _describe_physical_machine(topology: Topology, address: str) -> str:
         if link := vlan_link(network):
             return sentence(t"taken for a physical machine in VLAN {link.vlan}")
         if any(port.kind == "vxlan" for port in network.ports.known):
-            return "taken for a server behind a hardware VTEP"
+            return "assumed to be a server behind a hardware VTEP"
     return ""
 
 

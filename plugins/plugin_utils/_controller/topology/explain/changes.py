@@ -151,7 +151,7 @@ def _describe_write(topology: Topology, object_name: str, change: Change) -> str
     elif change.written in ("reference", "either") and (group := _group_of_chain(topology, change)):
         text = f"{group} was changed {duration(change.age_s)} before this run"  # in its rules or in its members
     elif change.written in ("reference", "either"):
-        text = f"{object_name}, or a reference to it, last changed {when}"
+        text = f"{object_name} or a related object changed {when}"
     if change.writer not in events.WRITERS:
         return text
     if _may_be_connectivity_test(topology, change):

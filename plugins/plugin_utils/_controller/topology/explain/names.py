@@ -343,6 +343,8 @@ def conditions(topology: Topology, rule: Rule) -> str:
         is_opcode = field == "protocol" and rule.condition.ether_type == ARP
         words.append(negation + (f"opcode {value}" if is_opcode else _format_match(topology, field, value)))
     text = ", ".join(words) or "everything"
+    if text.startswith("not "):
+        text = f"packets that are {text}"
     return f"all but {text}" if "all" in rule.condition.inverted else text
 
 

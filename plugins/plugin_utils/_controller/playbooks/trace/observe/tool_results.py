@@ -143,7 +143,7 @@ def _describe_cleanup(leftovers: Mapping[str, _Leftover] | None, started_tools: 
         leftovers: The tools that were still in place after the cleanup, by name, or None if that is unknown.
     """
     if leftovers is None:
-        return ["not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"] if started_tools else []
+        return ["not confirmed, and no timer was seen: run troubleshoot to list leftover tools"] if started_tools else []
     lines = []
     for tool, leftover in leftovers.items():
         if not leftover.has_timer:

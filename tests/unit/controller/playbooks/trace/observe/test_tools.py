@@ -346,7 +346,10 @@ def report_lines(tool, undo_output="", **start):
 def test_a_tool_that_failed_to_start_shows_its_first_real_error():
     """The second line appears because vm.undo printed nothing, so the undo is not confirmed."""
     lines = report_lines("probe", state="failed", stderr="log4j: noise\n\nno tap\nmore")
-    assert lines == ["failed to start: no tap", "not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"]
+    assert lines == [
+        "failed to start: no tap",
+        "not confirmed, and no timer was seen: run troubleshoot to list leftover tools",
+    ]
 
 
 @pytest.mark.parametrize(("reason", "shown"), [("no root", "no root"), ("", "not_run")])
@@ -396,7 +399,10 @@ def test_only_what_a_tool_itself_left_behind_is_reported_with_it(left_behind, ex
         ("### end\n", ["the log level is already restored: the time was up, or the timer had been killed"]),
         (
             "### left\n",
-            ["the log level was set to DEBUG", "not confirmed, and no timer was seen: run troubleshoot, which names whatever is left"],
+            [
+                "the log level was set to DEBUG",
+                "not confirmed, and no timer was seen: run troubleshoot to list leftover tools",
+            ],
         ),
     ],
     ids=["running", "abandoned", "ended", "cut off"],
