@@ -202,6 +202,8 @@ topology:
         alive: {description: Whether its agent has a session with NSDB., type: bool}
         addresses: {description: Its addresses., type: list, elements: str}
         flooding_proxy_weight: {description: 'Its chance to flood for hardware VTEPs; 0: never.', type: int}
+        container_weight: {description: 'Its chance to get a service container; 0: never.', type: int}
+        container_limit: {description: 'The most service containers that it takes; -1: any number.', type: int}
         interfaces:
           description: Its interfaces.
           type: list
@@ -671,6 +673,8 @@ topology:
         alive: false
         addresses: []
         flooding_proxy_weight: null
+        container_weight: null
+        container_limit: null
         interfaces: []
         bindings: null
     zones:

@@ -43,7 +43,7 @@ V5_FIELDS = {
     "Group": "",
     "GroupRule": "tenant_id project_id security_group_id direction ethertype protocol port_range remote_ip_prefix remote_group_id",
     "HealthMonitor": "admin_state_up",
-    "Host": "name addresses[] flooding_proxy_weight",
+    "Host": "name addresses[] flooding_proxy_weight container_weight container_limit",
     "Interface": "name mac mtu up has_link type endpoint addresses[]",
     "Lease": "mac ip_address name extra_dhcp_opts[] value",
     "LoadBalancer": "admin_state_up",

@@ -104,7 +104,7 @@ def read_invocation(action: BaseAction, arguments: Mapping[str, Any], task_vars:
         available=set(hosts) if playbook.is_role else inventory.play_hosts,
         batch=inventory.batch if playbook.is_role else (),
         active=inventory.active_hosts,
-        members={**inventory.hosts_by_group, "all": set(task_vars.get("groups", {}).get("all", ()))},
+        members={**settings.groups_named("all", *options.down), **inventory.hosts_by_group},
         given=command_options,
         thresholds=settings.thresholds,
         cloud=chosen_cloud(),
@@ -155,9 +155,12 @@ def _validate_options(playbook: Playbook, settings: Settings) -> None:
         raise UserError(dry_run.UNSUPPORTED)
     _reject_untestable(options.require)
     settings.reject_unsupported_options(playbook, RECORD_OPTIONS)
+    if playbook.predicts:
+        settings.reject_empty("record", "name a record, or leave the option out to ask the live cloud")
+        settings.reject_empty("down", "name a host, or leave the option out to list the single points of failure")
     if options.is_offline(playbook) and not playbook.merges:
         settings.reject_unsupported_options(playbook_named("analyse"), TOOL_OPTIONS, message_suffix=", and not on a record")
-        settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir", "close"])
+        settings.reject_unsupported_options(playbook, ["since", "checks", "textfile_dir", "close", "down"])
         settings.reject_empty("after" if playbook.reads_only_topology else "record")
         return
     handover.validate_options(playbook, options, settings.extra_vars)
@@ -315,11 +318,11 @@ class Settings:
                 supporting_playbooks = listed(["roles" if other.is_role else other.name for other in PLAYBOOKS if field in other.options])
                 raise UserError(f"{run_options.variable_of(field)} only works with {supporting_playbooks}{message_suffix}")
 
-    def reject_empty(self, field: str) -> None:
-        """Raise UserError if -e leaves this record's option empty. A script's unset variable must not select the latest record."""
+    def reject_empty(self, field: str, advice: str = "name a record, or leave the option out to use the latest") -> None:
+        """Raise UserError if -e leaves this option empty. A script's unset variable must not select the default."""
         name = run_options.variable_of(field)
         if name in self.extra_vars and not getattr(self.options, field):
-            raise UserError(f"{name} is empty: name a record, or leave the option out to use the latest")
+            raise UserError(f"{name} is empty: {advice}")
 
     def command_line_thresholds(self) -> dict[str, Any]:
         """Return the thresholds that -e sets, as written."""
@@ -345,6 +348,11 @@ class Settings:
         for name in self.options.maintenance:
             patterns.extend(map(str, groups.get(name, [name])))
         return patterns
+
+    def groups_named(self, *names: str) -> dict[str, set[str]]:
+        """Return the hosts of those names that are inventory groups. A name may follow a service and "@", as in midonet_down."""
+        groups = self._task_vars.get("groups", {})
+        return {group: set(groups[group]) for group in (name.rpartition("@")[2] for name in names) if group in groups}
 
     def checks(self) -> list[dict[str, Any]]:
         """Validate the custom check files and return the content of each, with its file name added under "file"."""

@@ -27,7 +27,7 @@ _PAIR_KINDS = ("pair", "neighbour")  # kinds of subject
 # A cause whose findings were grouped by one of these rules is in a switch or router, not on a host.
 _FAULTS_BETWEEN_HOSTS = ("partition", "path", "route")
 # A gateway needs all of these to carry external traffic.
-_FORWARDING_FUNCTIONS: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
+FORWARDING_FUNCTIONS: frozenset[Function] = frozenset({"tunnels", "connections", "outside"})
 _MEMBERS = {
     "zookeeper": "ZooKeeper servers",
     "cassandra": "Cassandra nodes",
@@ -79,13 +79,13 @@ class Impact(Struct, frozen=True, dict=True):
         return {vm.port: vm for vm in self.vms}
 
     @cached_property
-    def _running_vms(self) -> list[Vm]:
+    def running_vms(self) -> list[Vm]:
         """The VMs that have a host or a bound interface and are not known to be stopped."""
         return [vm for vm in self.vms if vm.attachment != "stopped" and (vm.interface or vm.host)]
 
     @cached_property
     def _running_vms_by_host(self) -> dict[str, list[Vm]]:
-        return group_by((vm for vm in self._running_vms if vm.host), lambda vm: vm.host)
+        return group_by((vm for vm in self.running_vms if vm.host), lambda vm: vm.host)
 
     @cached_property
     def _vm_by_tap(self) -> dict[tuple[str, str], Vm]:
@@ -100,7 +100,7 @@ class Impact(Struct, frozen=True, dict=True):
     def _vms_by_trunk(self) -> dict[str | tuple[str, str], list[Vm]]:
         """The running VMs by the port UUID of each of their trunks, and by its (host, interface)."""
         vms: dict[str | tuple[str, str], list[Vm]] = defaultdict(list)
-        for vm in self._running_vms:
+        for vm in self.running_vms:
             for trunk in vm.trunks:
                 vms[trunk.port].append(vm)
                 vms[trunk.host, trunk.interface].append(vm)
@@ -139,7 +139,7 @@ class Impact(Struct, frozen=True, dict=True):
 
     def is_last_gateway(self, host: str) -> bool:
         """Return whether the host is a gateway and no other gateway of its redundancy group works."""
-        failing = [self.failing_hosts[function] for function in _FORWARDING_FUNCTIONS]
+        failing = [self.failing_hosts[function] for function in FORWARDING_FUNCTIONS]
         for group in self.redundancy_groups_of(host, "gateway"):
             working_others = set(group.serving).difference({host}, *failing)
             if not working_others:
@@ -218,10 +218,10 @@ class Impact(Struct, frozen=True, dict=True):
         """
         subject = finding.subject
         if subject.kind == "fleet" or self.details[finding.check].impact == "outside":
-            return self._running_vms
+            return self.running_vms
         if self.details[finding.check].impact == "gateway":
             is_about_one_gateway = bool(subject.host) and not self._is_about_speaker(finding)
-            return None if is_about_one_gateway else self._running_vms
+            return None if is_about_one_gateway else self.running_vms
         ports = finding.affected_ports or [subject.key]
         if named_vms := [self.by_port[port] for port in ports if port in self.by_port]:
             return _without_stopped(named_vms, own_port=subject.key)
@@ -306,19 +306,19 @@ class Impact(Struct, frozen=True, dict=True):
         If `vms` is empty, the functions still count as broken for unknown VMs, unless the failure is about a port that is known to belong
         to no VM.
         """
-        is_cloud_wide = vms is self._running_vms  # vms_named_by() returns this very list for a failure of the whole cloud
+        is_cloud_wide = vms is self.running_vms  # vms_named_by() returns this very list for a failure of the whole cloud
         host = "" if is_cloud_wide else failure.subject.host
         functions = self.functions_broken_by(failure)
         if not vms:
             is_port_without_vm = failure.subject.kind == "port" and host and self._knows_vms_of(host)
             return [] if is_port_without_vm else [FunctionLoss(function, host) for function in functions]
         if len(functions) > 1:  # the VMs are cut off, but each loses only the functions that it had
-            return [FunctionLoss(function, host, users) for function in functions if (users := self._vms_using(function, vms))]
-        return [FunctionLoss(functions[0], host, self._vms_using(functions[0], vms) if is_cloud_wide else vms)]
+            return [FunctionLoss(function, host, users) for function in functions if (users := self.vms_using(function, vms))]
+        return [FunctionLoss(functions[0], host, self.vms_using(functions[0], vms) if is_cloud_wide else vms)]
 
     def _losses_on_host(self, host: str, functions: set[Function]) -> Iterator[FunctionLoss]:
         """Yield the losses when these cloud functions fail on a whole host: for its own VMs and, on a gateway, for all VMs behind it."""
-        if self.redundancy_groups_of(host, "gateway") and functions & _FORWARDING_FUNCTIONS:
+        if self.redundancy_groups_of(host, "gateway") and functions & FORWARDING_FUNCTIONS:
             yield from self._losses_through_gateway(host, functions)
             if functions == {"outside"}:  # the gateway's own VMs use the uplinks like all other VMs
                 return
@@ -331,7 +331,7 @@ class Impact(Struct, frozen=True, dict=True):
         on every host.
         """
         for function in functions:
-            users = self._vms_using(function, self.vms_on_host(host))
+            users = self.vms_using(function, self.vms_on_host(host))
             providers = self.providers.get(function) or ()
             may_have_users = function in self._lost_everywhere or not self._knows_vms_of(host)
             if users or (may_have_users and host in providers):
@@ -344,12 +344,12 @@ class Impact(Struct, frozen=True, dict=True):
         withdrawn its routes, and affects no VM as long as another gateway serves.
         """
         groups = self.redundancy_groups_of(host, "gateway")
-        users = self._vms_using("outside", self._running_vms)
+        users = self.vms_using("outside", self.running_vms)
         if any(host not in group.down for group in groups):
-            return [FunctionLoss(function, host, users) for function in _FORWARDING_FUNCTIONS if function in {"outside", *functions}]
+            return [FunctionLoss(function, host, users) for function in FORWARDING_FUNCTIONS if function in {"outside", *functions}]
         return [] if all(group.serving for group in groups) else [FunctionLoss("outside", host, users)]
 
-    def _vms_using(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
+    def vms_using(self, function: Function, vms: Sequence[Vm]) -> Sequence[Vm]:
         """Select the VMs that have this function when the cloud is healthy; "outside" is external connectivity."""
         if function == "outside":
             return [vm for vm in vms if vm.has_external_connectivity or vm.floating_ips]
@@ -359,7 +359,7 @@ class Impact(Struct, frozen=True, dict=True):
 
     def users_of(self, feature: Function) -> Sequence[Vm]:
         """Return the running VMs that use a feature, such as "peering"."""
-        return self._vms_using(feature, self._running_vms)
+        return self.vms_using(feature, self.running_vms)
 
     def is_offered(self, function: Function) -> bool:
         """Return whether the cloud offers a function such as metadata, which is assumed unless `providers` has None for it."""
@@ -383,6 +383,11 @@ class Impact(Struct, frozen=True, dict=True):
     def entry(self, cause: Cause) -> ImpactEntry:
         """Summarise a cause's impact for diagnosis.json: the broken cloud functions, the affected VMs and the remaining redundancy."""
         losses = self.losses_of(cause)
+        entry = self.summarise(losses, blamed_hosts(root.subject for root in cause.findings))
+        return {**entry, "only_capacity": not losses and self._only_costs_capacity(cause)}
+
+    def summarise(self, losses: Sequence[FunctionLoss], failed_hosts: Collection[str]) -> ImpactEntry:
+        """Count the VMs and projects behind these losses, and the redundancy that is left without these hosts."""
         lost_by_port: dict[str, set[Function]] = defaultdict(set)
         for loss in losses:
             for vm in loss.vms:
@@ -397,10 +402,10 @@ class Impact(Struct, frozen=True, dict=True):
             "floating_ip_count": sum(len(vm.floating_ips) for vm in vms),
             "hosts": sorted({vm.host for vm in vms} - {""}, key=natural),
             "projects": _affected_projects(vms),
-            "vms": list(map(_vm_entry, vms[:_MAX_LISTED_VMS])),
+            "vms": list(map(vm_entry, vms[:_MAX_LISTED_VMS])),
             "more_ports": [vm.port for vm in vms[_MAX_LISTED_VMS:]],
-            "only_capacity": not losses and self._only_costs_capacity(cause),
-            "remaining_redundancy": self.describe_redundancy(blamed_hosts(root.subject for root in cause.findings)),
+            "only_capacity": False,
+            "remaining_redundancy": self.describe_redundancy(failed_hosts),
         }
 
     def _only_costs_capacity(self, cause: Cause) -> bool:
@@ -518,7 +523,7 @@ def _affected_projects(vms: Iterable[Vm]) -> list[AffectedProject]:
     return sorted(projects, key=lambda project: (-project["vm_count"], project["name"] or project["id"]))
 
 
-def _vm_entry(vm: Vm) -> AffectedVm:
+def vm_entry(vm: Vm) -> AffectedVm:
     """Select the fields of a VM that the diagnosis shows."""
     return AffectedVm(
         name=vm.name,

@@ -62,13 +62,13 @@ def redundancy_groups(fleet: Fleet) -> Iterator[RedundancyGroup]:
     yield _group("cassandra", nodes, _needed_cassandra_nodes(fleet, len(nodes)), uncollected=sum(not node.host for node in ring))
     yield _group("api", {host.name: _is_api_serving(host) for host in fleet.in_group("api")})
 
-    exit_ports = _exit_ports(fleet)
+    exit_ports = exit_ports_of(fleet)
     # A gateway without an exit port counts as down. The states of those that have one override this default.
     default_states = {host.name: False if fleet.topology.ports.was_read else None for host in fleet.in_group("gateway")}
     plain_routers = {host.name: None for host in fleet.hosts if host.is_plain_router}
-    yield _group("gateway", {**default_states, **plain_routers, **_gateway_states(fleet, exit_ports)})
+    yield _group("gateway", {**default_states, **plain_routers, **gateway_states(fleet, exit_ports)})
     for device_exits in group_by(exit_ports, lambda port: port.device_id).values():
-        yield _group("gateway", _gateway_states(fleet, device_exits))
+        yield _group("gateway", gateway_states(fleet, device_exits))
 
 
 def _is_api_serving(host: Host) -> bool | None:
@@ -94,7 +94,7 @@ def _group(kind: str, is_serving: Mapping[str, bool | None], needed: int = 1, un
     return RedundancyGroup(kind, list(is_serving), serving, down, needed, uncollected)
 
 
-def _gateway_states(fleet: Fleet, exit_ports: Sequence[Port]) -> dict[str, bool | None]:
+def gateway_states(fleet: Fleet, exit_ports: Sequence[Port]) -> dict[str, bool | None]:
     """Map each inventory host that has one of these exit ports to whether traffic is still routed to it (None if unknown)."""
     by_host = group_by(exit_ports, lambda port: fleet.name_by_host_id(port.host_id or ""))
     return {host: _attracts_traffic(fleet, host, ports) for host, ports in by_host.items() if host}
@@ -140,13 +140,13 @@ def _gateways(fleet: Fleet) -> list[str] | None:
     plain_routers = [host.name for host in fleet.hosts if host.is_plain_router]
     if not fleet.topology.ports.was_read:
         return [*(host.name for host in fleet.in_group("gateway")), *plain_routers]
-    exit_ports = _exit_ports(fleet)
+    exit_ports = exit_ports_of(fleet)
     if not exit_ports:
         return plain_routers or None
     return sorted({fleet.name_by_host_id(port.host_id or "") for port in exit_ports}.union(plain_routers) - {""})
 
 
-def _exit_ports(fleet: Fleet) -> list[Port]:
+def exit_ports_of(fleet: Fleet) -> list[Port]:
     """Return the virtual ports through which traffic leaves the cloud: router uplinks, and physical ports of external networks."""
     return [port for port in fleet.topology.ports.values() if port.is_uplink or _is_physical_on_external(fleet.topology.neutron, port)]
 

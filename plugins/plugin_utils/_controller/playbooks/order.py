@@ -34,6 +34,7 @@ from .trace import host_choice, tools, vm_search
 from .trace import stages as trace
 from .troubleshoot import stages as troubleshoot
 from .watch import stages as watch
+from .what_if import stages as what_if
 
 Stage = Callable[[RunState], Iterable[Step] | None]
 
@@ -93,6 +94,7 @@ STAGES: dict[str, Sequence[Stage]] = {
     "locate": (*_INSPECT_VMS, locate.show_status),
     "trace": (*_INSPECT_VMS, trace.show_trace),
     "compare": (records.create, collect.topology, records.close, compare.compare),
+    "what_if": (what_if.check_question, *_ROUND_1, *_MEASURE_AND_CHECK, records.close, what_if.predict_live),
     "repair": (records.create, collect.round_1, collect.topology, repair.repair),
     "split": (
         split.take_servers,
@@ -136,6 +138,7 @@ OFFLINE_STAGES: dict[str, Sequence[Stage]] = {
     "locate": (records.reopen, locate.show_status),
     "trace": (records.reopen, trace.show_trace),
     "compare": (compare.compare,),
+    "what_if": (what_if.predict_from_record,),
     "merge": (merge.merge, troubleshoot.diagnose),
 }
 

@@ -30,6 +30,7 @@ class Playbook(Struct, frozen=True):
         becomes_latest: The link "latest" moves to the run's record. It must be one that analyse can use.
         is_offline: No host is contacted.
         merges: The run combines existing records into one.
+        predicts: The run tells what an outage would cost, from a record or else from the live cloud.
         is_role: The run is a role in the user's own playbook, without a report.
         reads_only_topology: Nothing but the virtual topology is collected.
         handover_file_pattern: A regular expression for the files needed from midonet_handover; empty if none are.
@@ -50,6 +51,7 @@ class Playbook(Struct, frozen=True):
     becomes_latest: bool = True
     is_offline: bool = False
     merges: bool = False
+    predicts: bool = False
     is_role: bool = False
     reads_only_topology: bool = False
     handover_file_pattern: str = ""
@@ -99,6 +101,7 @@ PLAYBOOKS = (
         "repair", options=("repair", "object"), diagnoses=False, shows_progress=True, becomes_latest=False, skipped_commands=_NOT_FOR_REPAIR
     ),
     Playbook("compare", options=("before", "after", "since"), reads_only_topology=True, becomes_latest=False),
+    Playbook("what_if", options=("record", "down"), shows_progress=True, becomes_latest=False, predicts=True),
     DRY_RUN,
     Playbook("role", options=("checks",), is_role=True, becomes_latest=False),
     Playbook("split", options=("handover",), diagnoses=False, splits=True),
@@ -131,7 +134,7 @@ PLAYBOOKS = (
 RECORD_OPTIONS = ("record", "records", "before", "after")
 TOOL_OPTIONS = ("probe", "capture", "mm_trace", "debug_minutes")
 # Playbooks reject these options unless they list them, so the commands suggested in a report must not inherit them from the run.
-RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir", "close")
+RESTRICTED_OPTIONS = (*TOOL_OPTIONS, "minutes", "wait", "since", "repair", "object", "dry_run", "checks", "textfile_dir", "close", "down")
 
 
 def playbook_named(kind: str) -> Playbook:

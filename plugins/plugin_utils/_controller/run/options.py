@@ -257,6 +257,8 @@ class Options(CommandOptions, frozen=True):
     mm_trace: _Switch = False  # add a tracer to the sender's agent, and explain its log
     debug_minutes: Annotated[int, _parse_number, _between(1, 60, "minutes")] | None = None  # of DEBUG logging on the VM's agent
 
+    down: _Names = []  # what what_if assumes to be down: hosts, patterns, groups or LABEL=VALUE, each perhaps after SERVICE@
+
     repair: Annotated[api_repairs.Name, _parse_keyword, Meta(description="one of")] | None = None  # the name given in a cause's fix
     object: (
         Annotated[str, _parse_keyword, Meta(pattern=rf"^({UUID.pattern}|[\d.,]+|all)$", description="a whole UUID, or addresses")] | None
@@ -277,7 +279,7 @@ class Options(CommandOptions, frozen=True):
 
     def is_offline(self, playbook: Playbook) -> bool:
         """Return whether, with these options, the playbook works on existing records and contacts no host."""
-        if playbook.vm_options:  # locate and trace
+        if playbook.vm_options or playbook.predicts:  # locate, trace and what_if
             return bool(self.record)
         if playbook.reads_only_topology:  # compare, which reads the live topology only if given midonet_since and no record
             return bool(self.before or self.after or not self.since)

@@ -42,7 +42,7 @@ class Invocation(Struct, frozen=True):
     available: Collection[str] = ()  # the hosts within the play and --limit, or all that a standalone role needs
     batch: Collection[str] = ()  # the hosts that a standalone role checks; the others only supply evidence
     active: Collection[str] = ()  # the hosts within the play and --limit that have not failed earlier in the playbook
-    members: Mapping[str, set[str]] = field(default_factory=dict)  # hosts of the five groups and "all", regardless of --limit
+    members: Mapping[str, set[str]] = field(default_factory=dict)  # of the five groups, "all" and those in midonet_down; ignores --limit
     given: Mapping[str, Any] = field(default_factory=dict)  # stored under "given" in the manifest
     thresholds: Mapping[str, Any] = field(default_factory=dict)  # the thresholds that variables set
     cloud: str = ""  # the entry of clouds.yaml

@@ -43,7 +43,7 @@ class FunctionVerdict(TypedDict):
 class FleetVerdict(TypedDict):
     """The value of midonet_verdict."""
 
-    outcome: DiagnosisOutcome | Literal["error"]
+    outcome: DiagnosisOutcome | Literal["error", "safe"]
     exceeded: bool
     summary: str
     causes: list[Cause]

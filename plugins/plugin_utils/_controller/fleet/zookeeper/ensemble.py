@@ -232,7 +232,7 @@ def _summarise_ensemble(fleet: Fleet, states: list[EnsembleState], voter_count: 
     possible_leaders = unknown + [name for name in serving if modes[name] is None]
     # Voters that are excluded by --limit, or missing from the inventory.
     absent_count = max(0, voter_count - len(serving) - len(down) - len(unknown))
-    ballots = _ballots(fleet, dict.fromkeys(serving, True) | dict.fromkeys(down, False), voter_count)
+    ballots = ballots_of(fleet, dict.fromkeys(serving, True) | dict.fromkeys(down, False), voter_count)
     spare = quorum.margin(ballots)
     ensemble = Ensemble(
         voters=voter_count,
@@ -301,7 +301,7 @@ def _is_leader(mode: str | None, is_serving: bool) -> bool:
     return mode == "leader"
 
 
-def _ballots(fleet: Fleet, serves_by_host: dict[str, bool], voter_count: int) -> list[quorum.Ballot]:
+def ballots_of(fleet: Fleet, serves_by_host: dict[str, bool], voter_count: int) -> list[quorum.Ballot]:
     """Return a ballot for each configured voter, with the groups and weights that most servers have."""
     servers = [host for host in fleet.in_group("zookeeper") if host.zookeeper_config["servers"]]
     places = (tuple((vote["server"], vote["group"], vote["weight"]) for vote in host.zookeeper["votes"] or ()) for host in servers)

@@ -74,6 +74,12 @@ class Host(Struct, eq=False):
     flooding_proxy_weight: Annotated[
         int | None, "Its chance to flood for hardware VTEPs; 0: never.", Keys("flooding_proxy_weight", "", "floodingProxyWeight")
     ] = None
+    container_weight: Annotated[
+        int | None, "Its chance to get a service container; 0: never.", Keys("container_weight", "", "containerWeight")
+    ] = None
+    container_limit: Annotated[
+        int | None, "The most service containers that it takes; -1: any number.", Keys("container_limit", "", "containerLimit")
+    ] = None
     interfaces: Annotated[PartialListing[Interface], "Its interfaces."] = unread("a host's interfaces")
     bindings: Annotated[PartialListing[Binding], "Its own list of bindings: 2015.06 stores each one twice."] = unread("a host's bindings")
 
