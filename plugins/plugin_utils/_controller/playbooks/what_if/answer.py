@@ -20,6 +20,7 @@ from ...topology.running_vms import RunningVms
 from .cloud import Cloud
 from .duty import EffectState
 from .expectations import ExpectationEntry, Required, broken_by
+from .outage import Outage
 from .prediction import Outcome, Prediction
 
 FORMAT = 1
@@ -132,12 +133,16 @@ def summary_of_list(outages: Sequence[OutageEntry], gaps: Sequence[NotChecked]) 
     return "; ".join(parts) or "no single point of failure"
 
 
-def notes_on_cloud(cloud: Cloud) -> Iterator[str]:
-    """Yield what the prediction counts as broken already."""
+def notes_on_cloud(cloud: Cloud, asked: Outage | None) -> Iterator[str]:
+    """Yield what the prediction counts as broken already, and what it takes on trust."""
     groups = cloud.impact.redundancy_groups
     unfit = {host for group in groups for host in group.members if host in cloud.unfit(group.kind) or host not in group.serving}
     if unfit:
         yield f"not relied on, because of a fault, maintenance or missing data: {hosts(unfit, 12)}"
+    gateways = {host for group in groups if group.kind == "gateway" for host in group.serving}
+    unseen = set(cloud.unseen_gateways).difference(asked.hosts if asked else ())
+    if unseen and len(gateways) > 1 and (asked is None or asked.hosts & gateways):
+        yield f"no traffic was seen through {hosts(unseen)}, so only the playbook connectivity can show that the upstream routers use it"
     if cloud.impact.failures:
         yield "the cloud has faults already, which troubleshoot names; this shows only what the outage adds"
 

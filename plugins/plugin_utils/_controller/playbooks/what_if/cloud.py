@@ -10,8 +10,10 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...analysis.analysis import Analysis
+from ...analysis.check_config import CheckConfig
 from ...analysis.findings import FindingIndex, build_suppression
 from ...analysis.scope import scope_of
+from ...diagnosis.entries import finding_key
 from ...diagnosis.impact import FORWARDING_FUNCTIONS, Impact
 from ...fleet.hosts import Host
 from ...fleet.index import Fleet
@@ -23,7 +25,7 @@ from ...record.diagnosis import NotChecked
 from ...record.manifest import Run
 from ...texts import sentence
 from ...topology.model import NotSimulated
-from .duty import Duty
+from .duty import Duty, host_name
 from .placement import Placement
 
 _SERVERS = ("zookeeper", "cassandra", "api")
@@ -49,6 +51,7 @@ class Cloud(Struct, frozen=True):
         serves: For "zookeeper", "cassandra" and "api", whether each server can be relied on; None if that is not known.
         clients: For "agent" and "api", the list of each host on which that service may be running.
         fitness: False for each host that forwards badly or is in maintenance, and None for each that may forward badly.
+        unseen_gateways: Those that seem to work, but were not seen carrying traffic.
         gaps: The reasons why no outage can be called safe.
     """
 
@@ -57,6 +60,7 @@ class Cloud(Struct, frozen=True):
     serves: Mapping[str, Mapping[str, bool | None]]
     clients: Mapping[str, Mapping[str, ServerList]]
     fitness: Mapping[str, bool | None]
+    unseen_gateways: Collection[str]
     duties: Sequence[Duty]
     gaps: Sequence[NotChecked]
 
@@ -78,7 +82,8 @@ def cloud_of(analysis: Analysis) -> Cloud:
     impact = replace(build_suppression(findings, results, record, config).impact, failures=failures)
     fleet = analysis.facts.build_fleet_index()
     in_maintenance = set(filter(config.is_in_maintenance, fleet.by_name))
-    fitness = _fitness(impact, results.findings) | dict.fromkeys(in_maintenance, False)
+    unseen = _unseen_gateways(impact, results)
+    fitness = _fitness(impact, results, config, unseen) | dict.fromkeys(in_maintenance, False)
     gaps = list(_gaps(record.run, fleet, [*findings.overview.crashes, *results.tool_errors]))
     duties: list[Duty] = []
     for kind, build in Placement(fleet, impact, fitness).builders().items() if fleet.topology.ports.was_read else ():
@@ -89,15 +94,31 @@ def cloud_of(analysis: Analysis) -> Cloud:
     serves = {kind: _server_states(fleet, impact, kind) for kind in _SERVERS}
     for states in serves.values():
         states.update(dict.fromkeys(in_maintenance.intersection(states), False))
-    return Cloud(fleet, impact, serves, _clients(fleet), fitness, duties, gaps)
+    return Cloud(fleet, impact, serves, _clients(fleet), fitness, unseen, duties, gaps)
 
 
-def _fitness(impact: Impact, findings: Sequence[Finding]) -> dict[str, bool | None]:
-    """Return False for each host that is known to forward badly or not at all, and None for each that is suspected of it."""
-    suspected = (finding for finding in findings if finding.state in SUSPECTED)
-    in_doubt = {
-        finding.subject.host for finding in suspected if FORWARDING_FUNCTIONS.intersection(impact.details[finding.check].broken_functions)
-    }
+def _unseen_gateways(impact: Impact, results: FindingIndex) -> set[str]:
+    """Return the serving gateways on which no connection was seen to get a reply."""
+    observing = (check for check, shows in impact.details.having("shows").items() if "outside" in shows)
+    return _serving_gateways(impact).difference(*map(results.hosts_that_passed, observing))
+
+
+def _serving_gateways(impact: Impact) -> set[str]:
+    return {host for group in impact.redundancy_groups if group.kind == "gateway" for host in group.serving}
+
+
+def _fitness(impact: Impact, results: FindingIndex, config: CheckConfig, unseen: set[str]) -> dict[str, bool | None]:
+    """Return False for each host that is known to forward badly or not at all, and None for each of which that is in doubt."""
+    covered = set(map(finding_key, results.covered_unknowns(config)))
+
+    def leaves_in_doubt(finding: Finding) -> bool:
+        details = impact.details[finding.check]
+        at_stake = {*details.needed_for, *(details.broken_functions if finding.state in SUSPECTED else ())}
+        return finding.status in ("unknown", "error") and bool(at_stake & FORWARDING_FUNCTIONS) and finding_key(finding) not in covered
+
+    in_doubt = {finding.subject.host for finding in results.findings if not finding.subject.peer and leaves_in_doubt(finding)}
+    if unseen != _serving_gateways(impact):  # the upstream routers may be refusing the announcements of the idle ones
+        in_doubt |= unseen
     failing = set[str]().union(*(impact.failing_hosts[function] for function in FORWARDING_FUNCTIONS))
     return {**dict.fromkeys(in_doubt), **dict.fromkeys(failing, False)}
 
@@ -117,8 +138,10 @@ def _server_states(fleet: Fleet, impact: Impact, kind: str) -> dict[str, bool | 
 def _clients(fleet: Fleet) -> dict[str, dict[str, ServerList]]:
     agents = (host for host in fleet.agents if not any(map(fleet.is_agent_dead, fleet.ids_by_name.get(host.name, ()))))
     apis = {host: (host.api["config"] or {}).get("zookeeper_servers") for host in fleet.in_group("api")}
+    others = (host_name(fleet, host.id) for host in fleet.topology.hosts.values() if host.alive is not False and host.id not in fleet.by_id)
+    lists = {host.name: _server_list(fleet, host, host.configured_servers("zookeeper")) for host in agents}
     return {
-        "agent": {host.name: _server_list(fleet, host, host.configured_servers("zookeeper")) for host in agents},
+        "agent": dict.fromkeys(others, ServerList((), has_others=True)) | lists,
         "api": {host.name: _server_list(fleet, host, servers or host.configured_servers("zookeeper")) for host, servers in apis.items()},
     }
 

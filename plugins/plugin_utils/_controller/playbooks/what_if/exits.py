@@ -64,9 +64,9 @@ class Exits:
         possible = {host for host in in_use if self._fitness.get(host) is not False}
         name = names.device(self._topology, device)
         users = self.users_behind(device)
-        with_default = self._hosts_with_default(routes) or set(in_use)
+        defaults = self._hosts_with_default(routes) or [frozenset(in_use)]
 
-        def duty(title: str, hosts: Collection[str], sure: set[str], able: set[str], is_partial: bool) -> Duty:
+        def duty(title: str, hosts: Collection[str], sure: frozenset[str], able: frozenset[str], is_partial: bool) -> Duty:
             return Duty(
                 name=title,
                 users=users,
@@ -78,10 +78,11 @@ class Exits:
                 is_partial=is_partial,
             )
 
-        yield duty(f"the {'uplink' if has_bgp else 'static uplink'} of {name}", in_use, with_default, with_default, is_partial=False)
+        for able in defaults:
+            yield duty(f"the {'uplink' if has_bgp else 'static uplink'} of {name}", in_use, able, able, is_partial=False)
         for (hosts, sure, able), prefixes in self._other_routes(routes).items():
-            if not hosts.issuperset(in_use) and sure != with_default:
-                yield duty(f"the route of {name} to {names.listing(prefixes)}", hosts, set(sure), set(able), is_partial=True)
+            if not any(map(sure.issuperset, defaults)):
+                yield duty(f"the route of {name} to {names.listing(prefixes)}", hosts, sure, able, is_partial=True)
 
     def _other_routes(self, routes: Sequence[Route]) -> dict[tuple[frozenset[str], ...], list[str]]:
         """Group the specific routes' destinations by their hosts, those that have another way there, and those that may have."""
@@ -94,15 +95,15 @@ class Exits:
                 prefixes[self._hosts_of(alike), self._hosts_of(sure), self._hosts_of(covering)].append(destination)
         return prefixes
 
-    def _hosts_with_default(self, routes: Sequence[Route]) -> set[str]:
-        """Return the hosts that have a route for all traffic which any default route takes."""
+    def _hosts_with_default(self, routes: Sequence[Route]) -> list[frozenset[str]]:
+        """Return the sets of hosts of which each needs a member: those with a route for one half of the internet and one source."""
         defaults = list(filter(is_default_route, routes))
-        needed = [(route, half) for route in defaults for half in _HALVES if is_within(half, [route.destination])]
-        able = (
+        needed = ((route, half) for route in defaults for half in _HALVES if is_within(half, [route.destination]))
+        sets = dict.fromkeys(
             self._hosts_of(other for other in defaults if is_within(half, [other.destination]) and _takes_source(other, route))
             for route, half in needed
         )
-        return set(self._hosts_of(defaults)).intersection(*able)
+        return [hosts for hosts in sets if not any(other < hosts for other in sets)]
 
     def _of_segments(self, router: str, ports: Sequence[Port]) -> Iterator[Duty]:
         """Yield a router's links to physical networks other than the internet."""

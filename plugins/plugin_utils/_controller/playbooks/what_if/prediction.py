@@ -162,12 +162,13 @@ class _Predictor:
         if not self._is_touched("api"):
             return
         states = self._states_after("api")
+        left_out = ["a host outside the run"] if "api" in self._impact.groups_left_out else []
         duty = Duty(
             name="the API",
             users={"changes": []},
             hosts=states,
             spares=[host for host in states if states[host]],
-            possible_spares=[host for host in states if states[host] is None],
+            possible_spares=[*(host for host in states if states[host] is None), *left_out],
             handover="Neutron must use an address that leads there",
         )
         yield duty.effect_without(self._failed["api"], has_cluster=True)
@@ -176,11 +177,11 @@ class _Predictor:
         group = self._cloud.group("cassandra")
         if not group.needed or not self._is_touched("cassandra"):
             return
-        states = list(self._states_after("cassandra").values())
+        states = [*self._states_after("cassandra").values(), *[None] * group.uncollected]
         users: Users = {"connections": []}
         risk = "so open connections may not survive a migration or an agent's restart"
         if states.count(True) >= group.needed:
-            yield Effect("interrupted", f"Cassandra stores all flow state only if it has three replicas, {risk} with fewer", users)
+            yield Effect("interrupted", f"with fewer than three replicas, Cassandra loses some flow state, {risk}", {})
         elif states.count(True) + states.count(None) >= group.needed:
             yield Effect("unknown", f"it is not known whether enough Cassandra nodes are left, {risk}", users)
         else:

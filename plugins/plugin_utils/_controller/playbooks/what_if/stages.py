@@ -91,7 +91,7 @@ def _build_answer(run: RunState, analysis: Analysis, asked: Outage | None) -> An
     topology = replace(analysis.topology, directory=directory_of(record)) if wanted else analysis.topology
     required, unresolved = expectations.resolve(topology, wanted)
     gaps = [*cloud.gaps, *unresolved]
-    notes = list(answers.notes_on_cloud(cloud))
+    notes = list(answers.notes_on_cloud(cloud, asked))
     if asked:
         prediction = predict(cloud, asked)
         outages = [answers.outage_entry(prediction, required, answers.balancers_behind(cloud, prediction.own_vms))]
@@ -101,7 +101,8 @@ def _build_answer(run: RunState, analysis: Analysis, asked: Outage | None) -> An
         outages = sorted((answers.outage_entry(one, required, ()) for one in predictions if one.outcome != "safe"), key=answers.severity)
         summary = answers.summary_of_list(outages, gaps)
         if unlabelled := [name for name, host in record.run.hosts.items() if "rack" not in host.labels]:
-            notes.append(f"no rack in this list has {list_hosts(unlabelled)}: set midonet_labels to {{rack: NAME}} in the inventory")
+            which = list_hosts(unlabelled) if len(unlabelled) < len(record.run.hosts) else "the hosts"
+            notes.append(f"the rack of {which} is not known: set midonet_labels to {{rack: NAME}} in the inventory")
     outcome = _worst(outages, has_gaps=bool(gaps))
     is_interrupted = any(outage["effects"] for outage in outages)
     return {
