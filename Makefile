@@ -62,7 +62,7 @@ INVENTORY ?= inventories/cloud.midonet.yml
 only_our_plugin = $(if $(filter %.midonet.yml,$(INVENTORY)),ANSIBLE_INVENTORY_ENABLED=midonet.diagnostics.midonet)
 
 .PHONY: diagnose
-diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/start/inventory.md)
+diagnose: setup ## diagnose your cloud (INVENTORY=hosts.ini; without it, the hosts come from MidoNet's API: docs/start/hosts.md)
 	@$(only_our_plugin) .venv/bin/ansible-playbook midonet.diagnostics.troubleshoot -i "$(INVENTORY)" --become $(ARGS)
 
 .PHONY: demo-real
@@ -143,8 +143,9 @@ generated: .venv/.run ## check that generated files are up to date
 	.venv/bin/python tools/generate_fault_table.py --check
 	.venv/bin/python tools/generate_info_modules.py --check
 	.venv/bin/python tools/generate_schemas.py --check
+	.venv/bin/python tools/generate_reference.py --check
 
-generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector, the *_info modules and the schema of diagnosis.json
+generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read from NSDB, the compiled collector, the *_info modules, the schema of diagnosis.json and the manual's reference
 	.venv/bin/python tools/generate_nsdb_fields.py
 	.venv/bin/python tools/generate_commands.py
 	.venv/bin/python tools/generate_log_signatures.py
@@ -152,6 +153,7 @@ generate: .venv/.run ## regenerate role READMEs, argument specs, the fields read
 	.venv/bin/python tools/generate_fault_table.py
 	.venv/bin/python tools/generate_info_modules.py
 	.venv/bin/python tools/generate_schemas.py
+	.venv/bin/python tools/generate_reference.py
 
 sanity: .venv/.lint ## run ansible-test sanity
 	tools/sanity.sh .venv
@@ -194,10 +196,10 @@ same: .venv/.lint ## compare the facts of the real records, and traces with rand
 	@.venv/bin/python tools/same/compare.py "$(or $(BASE),$(error say which commit: make same BASE=main))" $(ARGS)
 
 .PHONY: accuracy-page
-accuracy-page: .venv/.lint ## update docs/internals/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
+accuracy-page: .venv/.lint ## update docs/reference/accuracy.md from generated fleets of 14 to 3,000 hosts (about ten minutes)
 	PYTHONPATH=.:.build:testbed:tools .venv/bin/python tests/accuracy/accuracy_page.py
 
-# NAME is a script in benchmarks/; docs/internals/performance.md lists them. Only flow_reducer needs .venv-bench, for TextFSM.
+# NAME is a script in benchmarks/, and CONTRIBUTING.md lists them. Only flow_reducer needs .venv-bench, for TextFSM.
 NAME := commands
 bench: .venv/.lint $(if $(filter flow_reducer,$(NAME)),.venv-bench/.made) ## time whole commands beside Ansible's floor (BASE=main adds ratios; ARGS=demo is short; NAME= selects another benchmark)
 	@BENCH_PYTHON=.venv-bench/bin/python .venv/bin/python benchmarks/$(NAME).py $(if $(BASE),--base "$(BASE)") $(ARGS)

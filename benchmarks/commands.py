@@ -14,7 +14,7 @@ support/cases.py has the command lines: the playbooks, each role as a guard, the
 The floor is one task that does nothing, on the same hosts. The ratio is this tree's median divided by BASE's.
 The exit code is 1 if two runs of a command differ in their answers.
 
-It needs Linux, and for generated clouds Java and Debian's libzookeeper-java. docs/internals/performance.md says what is measured.
+It needs Linux, and for generated clouds Java and Debian's libzookeeper-java. docs/reference/performance.md says what is measured.
 """
 
 from __future__ import annotations

@@ -3,13 +3,13 @@ releases:
   1.0.0:
     changes:
       breaking_changes:
-      - These steps apply to a build from before this release, such as commit decc81c9.
+      - These steps apply to a build from before this release.
         It has the same version number, but no playbook ``incidents``.
       - The controller needs Python 3.15 and ansible-core 2.22. Create its virtual
         environment again, and update the images of pipelines and execution environments.
       - Replace ``midonet.rules.yml`` in Prometheus and merge ``midonet.alertmanager.yml``
         into Alertmanager, because the former rules raise no alert for a fault. The
-        alert ``MidoNetFault`` is now ``MidoNetIncident``, or ``MidoNetFaultWithoutCause``
+        alert ``MidoNetFault`` is replaced by ``MidoNetIncident``, or ``MidoNetFaultWithoutCause``
         if there is no cause. Rename it in routes and silences. An incident has no
         label ``host``, and is only a warning unless it breaks a function or an expectation.
       - The metric ``midonet_diagnosis_cause_affected_vms`` is gone. Alert on ``midonet_diagnosis_incident_start_timestamp_seconds``,
@@ -20,7 +20,7 @@ releases:
         and no longer read from the previous record. Keep that file between runs. A
         fault that is present during the upgrade opens an incident, and notifies again.
       - Rename the threshold ``underlay_link_error_least`` to ``underlay_loss_least``,
-        also in your own checks. It now applies to drops too.
+        also in your own checks. It also applies to drops too.
       - 'In your own checks, replace ``host: FIELD`` under ``proof`` with ``hosts:
         [FIELD]``.'
       - The fact ``facts.path_probes``, also in ``midonet_facts``, is a list with an
@@ -43,10 +43,10 @@ releases:
         ``is_provisional``, ``is_thin``, ``is_unsettled`` and ``lacks_evidence``.
       - With ``midonet_keep_records``, the evidence of older records is compressed.
         Let scripts read ``hosts/*/*.evidence*`` with ``zcat -f`` or ``zgrep``.
-      - Exit code 4 is now given for a record that the playbook would ignore, such as
+      - Exit code 4 is given for a record that the playbook would ignore, such as
         ``midonet_record`` in ``troubleshoot``, for a misspelt tag of a layer, and for
         a guard that has only another role's ``*_fail_on``. Remove or correct these.
-      - A run can now end with 2 for a VM that should run and does not, for a command
+      - A run can end with 2 for a VM that should run and does not, for a command
         that always times out, for ``nsdb.events.expired`` and ``underlay.neigh.static``,
         and for new checks of filters, queues, MTUs, VTEPs and router peering. Run it
         by hand first, and then fix or waive what it finds, or raise ``midonet_host_deadline``.

@@ -293,17 +293,7 @@ def render_files() -> dict[Path, str]:
     path = ROOT / "meta" / "runtime.yml"
     group = "".join(f"    - {name}\n" for name in sorted([*info.QUERIES, FACTS_MODULE, "reachability_info"]))
     found[path] = _replace_between(path, "  info:\n", "  run:\n", group)
-    path = ROOT / "docs/tasks/one-question.md"
-    found[path] = _replace_between(path, "<!-- modules, by tools/generate_info_modules.py -->\n", "<!-- end -->\n", _render_module_table())
     return found
-
-
-def _render_module_table() -> str:
-    lines = ["| module | shows | returns |", "| --- | --- | --- |"]
-    for name in info.QUERIES:
-        keys = ", ".join(f"`{key}`" for key in build_return(name) if key != "about")
-        lines.append(f"| `{name}` | {document(name, 'DOCUMENTATION')['short_description']} | {keys} |")
-    return "\n".join(lines) + "\n"
 
 
 def _replace_between(path: Path, first: str, last: str, text: str) -> str:

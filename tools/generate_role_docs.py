@@ -151,7 +151,7 @@ def render_readme(role: Role) -> str:
             f"`{role.name}_findings` then holds the findings that neither passed nor were skipped: a list of `check`, `status`, `host`,\n"
             "`subject`, `message`, `remedy`, `reason`, `needed_for`, `commands` and `waived`.\n"
             f"The role needs `strategy: linear` and {_effect(role)}.\n"
-            "[Roles in your own playbook](../../docs/tasks/rolling-restart.md) explains which hosts it reads, and which fail.",
+            "[Roles in your own playbook](../../docs/tasks/maintenance.md) explains which hosts it reads, and which fail.",
         ]
     if role.commands:
         parts += [

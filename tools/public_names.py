@@ -44,7 +44,7 @@ def current_names() -> set[str]:
     names |= {f"filter.{path.stem}" for path in root.glob("plugins/filter/*.yml")}
     names |= {f"role.{path.name}" for path in root.glob("roles/[!_]*")}
     names |= {f"alert.{name}" for name in re.findall(r"alert: (\w+)", (root / "docs/examples/monitoring/midonet.rules.yml").read_text())}
-    for metric, labels in _METRIC_ROW.findall((root / "docs/tasks/get-alerts.md").read_text()):
+    for metric, labels in _METRIC_ROW.findall((root / "docs/reference/outputs.md").read_text()):
         names |= {f"metric.{metric}", *(f"metric.{metric}.{label}" for label in re.findall(r"`(\w+)`(?=,| $)", labels))}
     for name, schema in known_schemas().items():
         names.update(_fields(ValueShape(schema), name))

@@ -19,7 +19,7 @@ bugfixes:
   - The title of a cause no longer holds the counters of a firewall rule, a tc filter or a queueing discipline.
   - The proof of an nftables rule on an interface runs ``nft`` instead of ``tc``.
 breaking_changes:
-  - A run can now end with 2 because of ``bgp.uplink.admission``, or of a small loss in ``underlay.packets.discarded``. If an uplink is closed on
+  - A run can end with 2 because of ``bgp.uplink.admission``, or of a small loss in ``underlay.packets.discarded``. If an uplink is closed on
     purpose, add a waiver for that check.
   - If no tap of a host is plugged, the cause is ``overlay.datapath.plugging``. Add that ID to waivers and alerts that name
     ``overlay.datapath.bound_ports`` for this case.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Faults, one file each, for the simulator, the lab and the tests. docs/internals/faults.md describes the format, schema.py declares it.
+"""Faults, one file each, for the simulator, the lab and the tests. testbed/faults/README.md describes the format, schema.py declares it.
 
 The directory that the environment variable FAULTS_DIR names adds files; it wins where both have the same id.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The keys of a fault file: testbed/faults/ID.yml, or ID.yml in the directory FAULTS_DIR. docs/internals/faults.md explains them."""
+"""The keys of a fault file: testbed/faults/ID.yml, or ID.yml in the directory FAULTS_DIR. testbed/faults/README.md explains them."""
 
 from __future__ import annotations
 

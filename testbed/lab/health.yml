@@ -1,5 +1,5 @@
 ---
-# A healthy lab: the entries of a fault's evidence (docs/internals/faults.md), with the roles of hosts in the place of one host.
+# A healthy lab: the entries of a fault's evidence (testbed/faults/README.md), with the roles of hosts in the place of one host.
 - each: zookeeper
   item: zookeeper.srvr
   healthy: '^Mode: (leader|follower|standalone)$'

@@ -1,1 +1,1 @@
-"""Apply random faults to a disposable cloud, and compare the diagnosis with real connections. See docs/internals/random-faults.md."""
+"""Apply random faults to a disposable cloud, and compare the diagnosis with real connections. See testbed/random_faults/README.md."""

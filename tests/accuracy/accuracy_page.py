@@ -1,17 +1,14 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Measure accuracy on generated fleets and update the rows of docs/internals/accuracy.md that begin with "Now": `make accuracy-page`."""
+"""Measure accuracy on generated fleets and update the first table of docs/reference/accuracy.md: `make accuracy-page`."""
 
 from __future__ import annotations
 
-import datetime
-import statistics
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from typing import get_args
 
-import yaml
 from simulator import healthy_variants, inject
 from simulator.generate import fleet
 from simulator.model import Generation
@@ -20,7 +17,7 @@ from tests.support import ROOT
 from tests.support.fleets.generated import GeneratedFleet, Grade, reported
 from tests.support.fleets.grading import Verdict, diagnosed, examine, grade
 
-PAGE = ROOT / "docs/internals/accuracy.md"
+PAGE = ROOT / "docs/reference/accuracy.md"
 # The first seed. Each fleet has its own, and no test uses any of them.
 _SEED = 15000
 # Fleet size → n, where every nth fault is tried. Up to 300 hosts, a lost route and an isolated rack are always included.
@@ -74,8 +71,6 @@ def cells(results: Mapping[GeneratedFleet, Verdict | str]) -> dict[str, str]:
     healthy = [one for one in verdicts if not one.case.faults]
     smallest, *larger = _STEPS
     alarms = [f"{_share(bool(one.problems()) for one in _of_size(healthy, size))} at {size:,} hosts" for size in _STEPS]
-    times = [f"{statistics.median(one.seconds for one in _of_size(verdicts, size)):.1f} s at {size:,} hosts" for size in _STEPS]
-    version = yaml.safe_load((ROOT / "galaxy.yml").read_text("utf-8"))["version"]
     return {
         "the faults from public reports": _grades(Counter(one for one in results.values() if isinstance(one, str))),
         f"the fault files at {smallest} hosts": _scores(_of_size(faulty, smallest)),
@@ -83,7 +78,6 @@ def cells(results: Mapping[GeneratedFleet, Verdict | str]) -> dict[str, str]:
         "a sample of them with a tenth of the evidence lost": _scores([one for one in verdicts if one.case.lose]),
         "the fleets that are not exact": _misses(verdicts),
         "healthy fleets": f"Alarms in {', '.join(alarms)}",
-        "median CPU time": f'{", ".join(times)}. All rows with "Now": release {version}, {datetime.date.today()}.',
     }
 
 
@@ -95,7 +89,7 @@ def updated(page: str, results: Mapping[str, str]) -> str:
     """
     lines = page.split("\n")
     for beginning, result in results.items():
-        [number] = [number for number, line in enumerate(lines) if line.startswith(f"| Now: {beginning}")]
+        [number] = [number for number, line in enumerate(lines) if line.startswith(f"| {beginning}")]
         lines[number] = f"{lines[number].rpartition(' | ')[0]} | {result} |"
     return "\n".join(lines)
 

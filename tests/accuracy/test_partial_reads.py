@@ -45,7 +45,7 @@ def healthy_tree() -> nsdb.Tree:
 def large_bridge_filters(whole: Topology) -> set[str]:
     """Return the chains and groups whose loss stops an entire large bridge.
 
-    A partial snapshot only shows such a loss for the ports that use them (docs/internals/topology-code.md).
+    A partial snapshot only shows such a loss for the ports that use them (docs/internals/architecture.md).
     """
     ports = [port for port in whole.ports.values() if len(port.device.ports.known) > LARGE_BRIDGE]
     chains = whole.reachable_chains(chain for port in ports for chain in port.filters)

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A large, untidy cloud is green, and its one real fault is named (docs/internals/rates.md).
+"""A large, untidy cloud is green, and its one real fault is named (docs/internals/verdict.md#rates).
 
 Each series is 20 runs on one fleet. The runs differ in the pings that are lost, in the commands that time out, and in the lossy path.
 """

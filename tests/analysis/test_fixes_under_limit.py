@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Fixes cover the whole cloud, although the run covers one host. docs/behaviour.md has their results on real hosts."""
+"""Fixes cover the whole cloud, although the run covers one host. See tests/recorded/neutron-fixes/RESULTS.md."""
 
 from __future__ import annotations
 

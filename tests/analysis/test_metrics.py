@@ -120,7 +120,7 @@ def test_the_manual_lists_all_metrics_and_the_example_rules_use_no_others(demo: 
         return set(re.findall(r"midonet_diagnosis_\w+", text))
 
     written = names_in(metrics_of(demo))
-    assert names_in((ROOT / "docs/tasks/get-alerts.md").read_text()) == written
+    assert names_in((ROOT / "docs/reference/outputs.md").read_text()) == written
     assert names_in((ROOT / "docs/examples/monitoring/midonet.rules.yml").read_text()) <= written
 
 

@@ -97,7 +97,7 @@ def test_each_name_that_is_gone_has_a_step_in_the_changelog_and_in_the_manual(go
     fragments = [yaml.load(file.read_bytes(), yaml.CSafeLoader) for file in ROOT.glob("changelogs/fragments/*.yml")]
     all_changes = (*fragments, *(release["changes"] for release in releases.values()))
     in_changelog = [step for changes in all_changes for step in changes.get("breaking_changes", ())]
-    in_manual = (ROOT / "docs/tasks/upgrade.md").read_text().splitlines()
+    in_manual = (ROOT / "docs/start/install.md").read_text().splitlines()
     assert "alert.MidoNetFault" in gone
     assert [name for name in gone if not is_named_in(in_changelog, name)] == []
     assert [name for name in gone if not is_named_in(in_manual, name)] == []

@@ -4,7 +4,7 @@
 
 Each fault is paired with a healthy cloud that resembles it. An uplink is blamed if its connections fail significantly more often than
 those of the other; each server counts once, because all connections to a dead one may be hashed to one gateway. Weaker evidence makes
-the run incomplete. External connectivity is seen working only if both gateways get replies. See docs/internals/replies.md.
+the run incomplete. External connectivity is seen working only if both gateways get replies. See docs/internals/verdict.md#replies.
 """
 
 from __future__ import annotations

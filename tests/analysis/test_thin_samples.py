@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""A small loss is a fault only if it goes on (docs/internals/rates.md). Each loss by chance is paired with one that does.
+"""A small loss is a fault only if it goes on (docs/internals/verdict.md#rates). Each loss by chance is paired with one that does.
 
 A loss is a fault once its samples add up to 4 pings or 10 counted packets, or if four samples out of four have it. Losing at least two
 packets and half of all, or pings on three paths of one host, is a fault unless further samples clear it.

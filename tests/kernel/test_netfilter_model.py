@@ -1,4 +1,4 @@
-"""Compare our model of a host's firewall and routes with the kernel (docs/internals/firewall.md)."""
+"""Compare our model of a host's firewall and routes with the kernel (docs/internals/verdict.md#the-firewall-model)."""
 
 from functools import cache
 

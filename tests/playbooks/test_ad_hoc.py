@@ -30,8 +30,9 @@ WITH_LOCAL_PYTHON = {"ansible_python_interpreter": "{{ ansible_playbook_python }
 
 EXAMPLES = ROOT / "docs/examples"
 PAGE = (ROOT / "docs/tasks/one-question.md").read_text()
-# The page has two blocks of shell commands.
-QUERY_COMMANDS, FLOW_COMMANDS = (list(map(shlex.split, block.splitlines())) for block in re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE))
+# The tests give their own inventory. test_manual_commands.py runs the page's last block.
+BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE.replace(" -i hosts.ini", ""))
+QUERY_COMMANDS, FLOW_COMMANDS, _FILTER_COMMANDS = (list(map(shlex.split, block.splitlines())) for block in BLOCKS)
 
 
 def run_plays(ansible: AnsibleRunner, *plays: dict, **environment: str) -> RunResult:

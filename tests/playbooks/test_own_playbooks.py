@@ -46,7 +46,7 @@ def printing(text, hosts="all"):
 def test_the_variables_have_the_documented_keys_and_the_values_of_the_diagnosis(in_process):
     in_process.playbook("smoke", *BROKEN_FLEET)
     verdict, diagnosis = in_process.variables["midonet_verdict"], in_process.result
-    documented = re.findall(r"(?m)^\| `(\w+)` \| (?:string|boolean|integer|list|dict)", (ROOT / "docs/reference/variables.md").read_text())
+    documented = re.findall(r"(?m)^\| `(\w+)` \| (?:string|boolean|integer|list|dict)", (ROOT / "docs/reference/outputs.md").read_text())
     assert documented == [key for record in (FleetVerdict, Cause, HostVerdict, RoleFinding) for key in record.__annotations__]
 
     assert (verdict["outcome"], verdict["exceeded"]) == ("faults", True)

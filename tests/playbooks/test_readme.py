@@ -17,7 +17,9 @@ from tests.support.runs.replays import set_up_clone
 from tests.support.runs.runner import CLONE_CONFIG, EXIT_FAILED, EXIT_OK, AnsibleRunner, RunResult, read_json
 
 README = (ROOT / "README.md").read_text()
-EXAMPLES = re.findall(r"(?m)^ansible(?:-playbook)? .*", README)
+# Getting started ends with further examples for the demo.
+MORE_EXAMPLES = (ROOT / "docs/start/getting-started.md").read_text().partition("\n## Try the other commands")[2]
+EXAMPLES = re.findall(r"(?m)^ansible(?:-playbook)? .*", README + MORE_EXAMPLES)
 
 
 def run(runner: AnsibleRunner, command: str) -> RunResult:
@@ -44,7 +46,8 @@ def test_the_sample_inventory_has_every_group_of_the_healthy_cloud() -> None:
 
 def test_the_collection_is_installed_from_outside_the_clones_root() -> None:
     """In the root, ansible-galaxy would find the linked clone and install nothing."""
-    assert re.findall(r"(?m)^(.*)ansible-galaxy collection install", README) == ["(cd releases && "]
+    page = (ROOT / "docs/start/install.md").read_text()
+    assert re.findall(r"(?m)^(.*)ansible-galaxy collection install --offline", page) == ["(cd releases && "]
 
 
 def test_the_picture_shows_the_first_example_and_loads_nothing_from_the_web() -> None:

@@ -1,5 +1,5 @@
 ---
-# A VM that should run and does not is an outage, and what its owner has stopped is none (docs/internals/tolerances.md).
+# A VM that should run and does not is an outage, and what its owner has stopped is none (tests/scenarios/TOLERANCES.md).
 # The VMs on compute1 are web1 (93a69c96, with the port ea60cddb) and app1 (ff07f526, f7730318). The host 192.0.2.10 reads NSDB.
 
 destroyed-with-virsh:

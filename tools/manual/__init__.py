@@ -1,1 +1,1 @@
-"""The offline manual. `make docs` runs build.py."""
+"""The manual. generate_reference.py writes its generated pages, and `make docs` runs build.py for the site."""

@@ -1,4 +1,4 @@
-"""Build the manual in DIRECTORY/html, from docs/ and the generated reference.
+"""Build the manual in DIRECTORY/html, from docs/.
 
 usage: python -m manual.build DIRECTORY
 """
@@ -12,25 +12,18 @@ from pathlib import Path
 
 from sphinx.cmd.build import build_main
 
-from . import ansible_pages, checks, guide_steps, guides, reference
+from . import ansible_pages, checks, guides, plugin_pages
 
 
 def write_sources(source: Path) -> None:
-    """Copy the guides, and append the generated text to the pages that introduce it."""
+    """Copy the pages, and replace those of the plugins with antsibull-docs' richer ones."""
     guides.copy(source)
-    ansible_pages.write(source / "reference/ansible")
-    checks.write_pages(source / "reference/checks")
-    generated = {
-        "reference/checks.md": checks.index(),
-        "reference/diagnosis.md": reference.diagnosis(),
-        "reference/fleet-facts.md": reference.fleet_facts(),
-        "reference/guide.md": guide_steps.index(),
-        "reference/modules.md": ansible_pages.index(source / "reference/ansible"),
-        "reference/playbooks.md": reference.playbooks(),
-    }
-    for name, blocks in generated.items():
-        page = source / name
-        page.write_text("\n\n".join([page.read_text("utf-8"), *blocks]), "utf-8")
+    reference = source / "reference"
+    shutil.rmtree(reference / "modules")
+    ansible_pages.write(reference / "ansible")
+    (reference / "modules.md").write_text("\n\n".join([plugin_pages.INTRODUCTION, *ansible_pages.index(reference / "ansible")]), "utf-8")
+    with (reference / "checks.md").open("a", encoding="utf-8") as index:
+        index.write(checks.role_menu())
 
 
 def render(source: Path, html: Path) -> int:

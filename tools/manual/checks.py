@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache
 from itertools import groupby
-from pathlib import Path
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis.check_config import (
     collection_checks,
@@ -20,6 +19,14 @@ from generated import ROOT
 
 from .markup import menu, table
 
+_INTRODUCTION = """\
+# Checks
+
+Each check links to its fix, thresholds and conditions. You can also [list and run checks in the terminal](../tasks/checks.md).
+
+In the site that `make docs` builds, a check's address is `reference/checks.html#ID`. Reports link to it if the environment variable
+`MIDONET_MANUAL_URL` gives the address of your copy of that site."""
+
 
 @cache
 def roles() -> list[Role]:
@@ -29,6 +36,7 @@ def roles() -> list[Role]:
 
 def index() -> Iterator[str]:
     """Yield a table of checks for each role. A row has its check's ID as an anchor, which static/checks.js follows."""
+    yield _INTRODUCTION
     yield "Roles: " + ", ".join(f"[{role.name}](checks/{role.name}.md)" for role in roles())
     for role in roles():
         rows = [
@@ -37,17 +45,23 @@ def index() -> Iterator[str]:
         ]
         yield f"## Role {role.name}"
         yield table(("check", "severity", "passes when"), rows)
-    yield menu(f"checks/{role.name}" for role in roles())
 
 
-def write_pages(folder: Path) -> None:
-    """Write a page for each role, with a section for each of its checks."""
-    folder.mkdir()
-    for role in roles():
-        blocks = [f"# Checks: {role.name}", f"{role.describes} Names in braces stand for a finding's values."]
-        for check in _checks_of(role):
-            blocks += section(check)
-        (folder / f"{role.name}.md").write_text("\n\n".join(blocks), "utf-8")
+def role_menu() -> str:
+    """Render the site's menu of the roles' pages."""
+    return menu(f"checks/{role.name}" for role in roles())
+
+
+def pages() -> dict[str, Iterable[str]]:
+    """Return the blocks of each role's page, by its path below docs/reference."""
+    return {f"checks/{role.name}.md": _page(role) for role in roles()}
+
+
+def _page(role: Role) -> Iterator[str]:
+    yield f"# Checks: {role.name}"
+    yield f"{role.describes} Names in braces stand for a finding's values."
+    for check in _checks_of(role):
+        yield from section(check)
 
 
 def _checks_of(role: Role) -> list[Check]:
@@ -56,7 +70,7 @@ def _checks_of(role: Role) -> list[Check]:
 
 def section(check: Check) -> Iterator[str]:
     """Yield the Markdown blocks of one check: the prose first, and then its expressions, folded."""
-    yield f"(check-{check.id})=\n## {check.id}"
+    yield f"## {check.id}"
     yield f"{_to_markdown(check.assertion)} Highest severity: **{screen.severity(check)}**."
     yield _fixes(check)
     yield from _thresholds(check)
@@ -90,7 +104,7 @@ def _details(check: Check) -> Iterator[str]:
             yield f"- **Fix {number} applies if** `{fix.condition}`"
     effects = {edge.effect for edge in collection_edges() if edge.cause == check.id}
     if effects:
-        yield "- **Can explain** " + ", ".join(map(link, sorted(effects)))
+        yield "- **Can explain** " + ", ".join(link(effect, folder="") for effect in sorted(effects))
 
 
 def _to_markdown(text: str) -> str:
@@ -100,6 +114,7 @@ def _to_markdown(text: str) -> str:
     return "`".join(pieces)
 
 
-def link(check_id: str) -> str:
-    """Return a link to a check's section."""
-    return f"{{ref}}`check-{check_id}`"
+def link(check_id: str, folder: str = "checks/") -> str:
+    """Return a link to a check's section. Markdown leaves the dots out of a heading's anchor."""
+    [role] = (check.role for check in collection_checks() if check.id == check_id)
+    return f"[{check_id}]({folder}{role}.md#{check_id.replace('.', '')})"

@@ -33,10 +33,10 @@ nitpick_ignore_regex = [
 
 def anchor_checks(app: Sphinx, doctree: nodes.document) -> None:
     """Make each check's exact ID its anchor on its role's page. Docutils would replace its dots and underscores."""
-    for section in doctree.findall(nodes.section):
-        title = section[0].astext()
-        if f"check-{title}" in section["names"]:
-            section["ids"].insert(0, title)
+    if app.env.docname.rpartition("/")[0].endswith("checks"):
+        for section in doctree.findall(nodes.section):
+            if isinstance(section.parent, nodes.section):
+                section["ids"].insert(0, section[0].astext())
 
 
 def setup(app: Sphinx) -> None:

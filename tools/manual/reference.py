@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import takewhile
+from textwrap import dedent
 from typing import Any
 
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.fleet import schema as fleet_schema
@@ -15,22 +16,43 @@ from generated import ROOT
 from .markup import table
 
 _COLUMNS = ("field", "type", "meaning")
+_PLAYBOOKS = """\
+# Playbooks
+
+Playbooks that collect from hosts need `--become` or root. See also the [options](options.md)."""
+_FLEET_FACTS = """\
+# Fleet facts
+
+These facts combine several hosts. [A check](check-keys.md) names one as its `subjects`, and reads each entry's fields. `[]` stands for each
+entry of a list, and null for missing evidence."""
+_DIAGNOSIS = """\
+# diagnosis.json
+
+Start with `verdict.outcome` and `causes`. Text may quote hosts, so treat it as untrusted. A pipeline can also get the diagnosis
+[on standard output](outputs.md#json-on-standard-output).
+
+The file has a [JSON Schema](diagnosis.schema.json). `format` increases when a field is renamed or removed, or changes its meaning, and when
+there is a new outcome. A new field does not change it, so ignore those that you do not know. `[]` stands for each entry of a list.
+
+`vms` counts every VM's port as `fine`, `not_tested`, `transitional`, `not_running`, `affected`, `waived` or `unknown`."""
 
 
 def playbooks() -> Iterator[str]:
     """Yield a section for each public playbook, from its first comment. Indented lines become code blocks."""
+    yield _PLAYBOOKS
     for path in sorted(ROOT.glob("playbooks/[a-z]*.yml")):
         lines = path.read_text("utf-8").removeprefix("---\n").splitlines()
         text = "".join(f"{line[2:]}\n" for line in takewhile(lambda line: line.startswith("#"), lines))
         if not text:
             raise SystemExit(f"{path.name} must begin with a comment that describes it")
-        text = re.sub(r"(?m)(^  .*\n)+", r"  ```text\n\g<0>  ```\n", text)
+        text = re.sub(r"(?m)(^  .*\n)+", lambda lines: f"```text\n{dedent(lines[0])}```\n", text)
         yield f"## {path.stem}"
-        yield re.sub(r"docs/(\S+\.md)", r"[](../\1)", text)
+        yield re.sub(r"docs/(\S+\.md)(#[\w-]+)?", r"[\1](../\1\2)", text)
 
 
 def fleet_facts() -> Iterator[str]:
     """Yield a section for each fleet fact, with its fields."""
+    yield _FLEET_FACTS
     for name, fact in sorted(fleet_schema()["properties"].items()):
         if name in ("about", "round_two"):  # bookkeeping, which no check reads
             continue
@@ -43,6 +65,7 @@ def fleet_facts() -> Iterator[str]:
 
 def diagnosis() -> Iterator[str]:
     """Yield the table of the fields of diagnosis.json."""
+    yield _DIAGNOSIS
     yield table(_COLUMNS, _field_rows(schema_of(Diagnosis), "", {}))
 
 

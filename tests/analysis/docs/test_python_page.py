@@ -13,7 +13,7 @@ from real_records import unpack_demo
 
 from tests.support import ROOT
 
-PAGE = ROOT / "docs/reference/python.md"
+PAGE = ROOT / "docs/reference/outputs.md"
 
 
 def test_the_example_prints_the_causes_of_the_demo(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture) -> None:

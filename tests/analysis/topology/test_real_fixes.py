@@ -97,8 +97,8 @@ def test_the_proof_of_each_real_fault_differs_from_that_of_the_healthy_cloud():
             assert object_by_source(broken, subjects[0]) != object_by_source(healthy, subjects[0]), fault
 
 
-def test_the_page_of_behaviour_has_the_result_of_each_trial():
-    lines = (ROOT / "docs/behaviour.md").read_text().splitlines()
+def test_the_notes_have_the_result_of_each_trial():
+    lines = (ROOT / "tests/recorded/neutron-fixes/RESULTS.md").read_text().splitlines()
     rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
     documented = {(row[0], row[-1]) for row in rows}
     assert {(trial["fault"], trial["result"]) for trial in TRIALS.values()} <= documented

@@ -5,10 +5,11 @@
 from __future__ import annotations
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
-from manual import build, checks
+from manual import build, checks, guides
 
 pytestmark = pytest.mark.filterwarnings("ignore::PendingDeprecationWarning:myst_parser")
 
@@ -26,8 +27,9 @@ def test_a_dead_link_fails_the_build(tmp_path: Path, target: str, exit_code: int
 
 
 def test_the_index_has_an_anchor_for_each_check_that_links_to_its_section(tmp_path: Path) -> None:
-    checks.write_pages(tmp_path / "checks")
-    assert render(tmp_path, "\n\n".join(checks.index())) == 0
+    shutil.copytree(guides.DOCS / "reference/checks", tmp_path / "checks")
+    _introduction, *tables = checks.index()
+    assert render(tmp_path, "\n\n".join([*tables, checks.role_menu()])) == 0
     links = re.findall(r'<span id="([\w.]+)"></span><a [^>]*href="(.+?)#(.+?)"', (tmp_path / "html/index.html").read_text())
     assert {check for check, _page, _anchor in links} == {check["id"] for role in checks.roles() for check in role.checks}
     for check, page, anchor in links:

@@ -228,7 +228,7 @@ def test_no_shell_code_has_an_awk_or_python_program_in_quotes(inline_commands):
 
 @pytest.mark.parametrize("kind", get_args(Redaction))
 def test_every_kind_of_redaction_is_documented_and_removes_a_password(kind, builtin_commands):
-    assert f"\n| `{kind}` |" in (ROOT / "docs/internals/redaction.md").read_text()
+    assert f"\n| `{kind}` |" in (ROOT / "docs/internals/architecture.md").read_text()
     command = next(command for command in builtin_commands if command.redact == kind)
     redacted = Pseudonymiser(b"key").scrub(Output(command.id, stdout="password=Canary9x7Q\n"), command)
     assert "Canary9x7Q" not in redacted.stdout

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compute the targets of docs/internals/rates.md from the rule for thin samples: few false alarms, and few missed losses."""
+"""Compute the targets of docs/internals/verdict.md#rates from the rule for thin samples: few false alarms, and few missed losses."""
 
 from __future__ import annotations
 

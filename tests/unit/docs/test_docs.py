@@ -17,6 +17,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from tests.support import ROOT
 
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")])
+NOTES = sorted(page for folder in ("tests", "testbed", "tools") for page in ROOT.glob(f"{folder}/**/*.md"))
 IDS = [str(page.relative_to(ROOT)) for page in PAGES]
 
 # A code block after the comment <!-- from FILE -->.
@@ -68,6 +69,12 @@ def test_the_tarball_links_to_nothing_that_it_lacks() -> None:
     assert [target for target in targets if not is_in_the_tarball(target)] == []
 
 
+@pytest.mark.parametrize("page", NOTES, ids=[str(page.relative_to(ROOT)) for page in NOTES])
+def test_the_links_and_quotations_of_the_developers_notes_hold(page: Path) -> None:
+    test_each_linked_file_exists(page)
+    test_each_quotation_matches_the_file_that_it_names(page)
+
+
 def test_the_table_of_options_is_complete() -> None:
     table = (ROOT / "docs/reference/options.md").read_text()
     first_cells = [row.split("|")[1] for row in table.splitlines() if row.startswith("| `")]
@@ -91,8 +98,8 @@ def test_the_service_has_its_own_directory_for_shared_ssh_connections() -> None:
     assert re.search(r"(?m)^Environment=ANSIBLE_SSH_CONTROL_PATH_DIR=%t/", unit)
 
 
-def test_each_row_of_the_page_behaviour_names_a_test_or_scenario_that_exists() -> None:
-    first_section = (ROOT / "docs/behaviour.md").read_text().partition("\n## ")[0]
+def test_each_row_of_the_notes_on_behaviour_names_a_test_or_scenario_that_exists() -> None:
+    first_section = (ROOT / "tests/recorded/BEHAVIOUR.md").read_text().partition("\n## ")[0]
     _heading, _rule, *rows = (line for line in first_section.splitlines() if line.startswith("| "))
     last_cells = {row.rsplit("|", 2)[1].strip(" `") for row in rows}
     tests = {name for path in ROOT.glob("tests/**/test_*.py") for name in re.findall(r"def (test_\w+)", path.read_text())}

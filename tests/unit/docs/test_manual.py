@@ -8,7 +8,7 @@ import re
 
 import pytest
 import yaml
-from manual import checks, guides, reference
+from manual import checks, guides, plugin_pages, reference
 
 from tests.support import ROOT
 
@@ -29,16 +29,35 @@ def test_a_check_shows_its_own_thresholds_and_folds_its_expressions() -> None:
 
 
 def test_each_playbook_shows_its_command() -> None:
-    blocks = list(reference.playbooks())
+    _introduction, *blocks = reference.playbooks()
     assert "## troubleshoot" in blocks
     for heading, text in zip(blocks[::2], blocks[1::2], strict=True):
         assert f"{'import_playbook:' if heading == '## verdict' else 'ansible-playbook'} midonet.diagnostics.{heading[3:]}" in text
 
 
 def test_each_page_is_in_a_menu() -> None:
-    indexes = guides.DOCS.rglob("README.md")
-    listed = {index.parent / name for index in indexes for name in re.findall(r"\]\((\S+\.md)\)", index.read_text())}
+    indexes = [guides.DOCS / name for name in ("README.md", "reference/checks.md", "reference/modules.md")]
+    listed = {index.parent / name for index in indexes for name in re.findall(r"\]\((\S+?\.md)\)", index.read_text())}
     assert set(guides.DOCS.rglob("*.md")) - listed == {guides.DOCS / "README.md"}
+
+
+def test_every_public_module_filter_and_role_has_a_committed_page() -> None:
+    internal = yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["action_groups"]["run"]
+    sources = [*ROOT.glob("plugins/modules/*.py"), *ROOT.glob("plugins/filter/*.yml"), *ROOT.glob("roles/[!_]*")]
+    index = (guides.DOCS / "reference/modules.md").read_text()
+    assert [source.stem for source in sources if source.stem not in internal and f"| [{source.stem}](" not in index] == []
+
+
+@pytest.mark.parametrize(
+    ("markup", "markdown"),
+    [
+        ("O(prefix) or V(a\\)b),\n see M(midonet.diagnostics.bgp_info)", "`prefix` or `a)b`, see `midonet.diagnostics.bgp_info`"),
+        ("RV(midonet.diagnostics.bgp_info#module:bgp.routers)", "`bgp.routers`"),
+        ("L(JMESPath, https://jmespath.org), as in C(a > `0`)", "[JMESPath](https://jmespath.org), as in `` a > `0` ``"),
+    ],
+)
+def test_ansibles_markup_becomes_markdown(markup: str, markdown: str) -> None:
+    assert plugin_pages.to_markdown(markup) == markdown
 
 
 def test_exactly_the_modules_of_our_playbooks_are_marked_internal() -> None:

@@ -76,7 +76,7 @@ def test_a_check_file_may_name_exactly_the_implemented_joins() -> None:
 
 
 def test_the_guide_describes_every_join_and_trait() -> None:
-    guide = (ROOT / "docs/reference/cause-edges.md").read_text()
+    guide = (ROOT / "docs/reference/check-keys.md").read_text()
     undocumented = [key for key in (*JOINS, *Traits.__struct_fields__) if not re.search(f"`{key}[`:]", guide)]
     assert undocumented == []
 

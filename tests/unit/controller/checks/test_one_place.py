@@ -53,7 +53,7 @@ def test_python_code_names_no_check_outside_the_report_role() -> None:
 
 def test_the_guides_explain_every_key_of_a_check() -> None:
     keys = (*Definition.__struct_fields__, *Traits.__struct_fields__, *Reporting.__struct_fields__)
-    guides = (ROOT / "docs/reference/check-keys.md").read_text() + (ROOT / "docs/reference/cause-edges.md").read_text()
+    guides = (ROOT / "docs/reference/check-keys.md").read_text()
     undocumented = [key for key in keys if not re.search(f"`{key}[`:]", guides)]
     assert undocumented == []
 

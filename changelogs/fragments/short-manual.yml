@@ -1,0 +1,6 @@
+---
+minor_changes:
+  - The manual is shorter, and has new pages on how the collection works and on its limits. Many pages have moved, so start from
+    ``docs/README.md``.
+  - An installed collection has the whole reference of checks, playbooks, modules and facts, without ``make docs``.
+  - The example ``required-bgp.yml`` shows checks that require a BGP peer and an announced prefix.
