@@ -13,7 +13,6 @@ from ..texts.plain import hosts, plain
 from .check_details import CheckDetails, assertion_of
 
 _PROPER_NOUNS = ("Cassandra", "Neutron", "Nova")  # names such as ZooKeeper are recognised by their inner capitals
-NEUTRON_SYNC_CHECK = "topology.sync"
 # Shorter forms of what records store if there are no credentials for Neutron.
 _NO_LOGIN_ON_API_HOST = "the API host has no credentials for Neutron (clouds.yaml or /root/admin-openrc)"
 _NO_NEUTRON_LOGIN = {
@@ -44,7 +43,7 @@ def not_checked(checks: Collection[str], host_names: str, reason: str) -> str:
     if len(checks) > 1:
         what = count(len(checks), "check")
         return sentence(t"{what} could not run on {host_names}: {why(reason)}", t"{what} could not run: {why(reason)}")
-    if NEUTRON_SYNC_CHECK in checks and reason in _NO_NEUTRON_LOGIN:  # common, and on every screen of such a cloud
+    if reason in _NO_NEUTRON_LOGIN:  # such a cloud has this line on every screen, so it is kept short
         return f"Neutron was not compared with MidoNet: {why(reason)}"
     question = _whether_clause(*checks)
     return sentence(t"could not check {question} ({host_names}): {why(reason)}", t"could not check {question}: {why(reason)}")

@@ -7,7 +7,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from typing import cast
 
-from ...diagnosis.check_descriptions import NEUTRON_SYNC_CHECK, not_checked
+from ...diagnosis.check_descriptions import not_checked
 from ...diagnosis.check_details import CheckDetails
 from ...diagnosis.entries import symptoms_of
 from ...diagnosis.impact import affected_ports
@@ -16,6 +16,7 @@ from ...record.diagnosis import Diagnosis, FindingEntry, NumberedCause, WarningG
 from ...topology.endpoints.resolve import ResolvedEndpoint
 from ...topology.model import Topology
 from ...topology.vm_state import ActionOwner
+from ..trace.conclude.causes import NEUTRON_SYNC_CHECK
 from .drop_owners import is_extra_route, object_owner
 from .vm_stage import Stage, Status
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ...diagnosis.check_descriptions import NEUTRON_SYNC_CHECK, why
+from ...diagnosis.check_descriptions import why
 from ...diagnosis.verdict import HEALTHY, PARTIAL, describe_evidence, describe_scope, exceeded, is_partial
 from ...record.diagnosis import Diagnosis
 from ...record.record import Record, RecordError
@@ -15,6 +15,7 @@ from ...run.record_dir import short_path
 from ...run.state import Invocation, RunState
 from ...texts import sentence
 from ...texts.plain import hosts as list_hosts
+from .conclude.causes import NEUTRON_SYNC_CHECK
 from .observe.tool_results import ToolResults
 
 _REPLAY_CHECK = "agent.flows.replayed"

@@ -8,13 +8,14 @@ from collections.abc import Iterable, Sequence
 
 from msgspec.structs import replace
 
-from ....diagnosis.check_descriptions import NEUTRON_SYNC_CHECK
 from ....model import AFFECTED_PORTS
 from ....record.diagnosis import FindingEntry, NumberedCause, SubjectEntry
 from ....topology.endpoints.resolve import ResolvedEndpoint
 from ..localize.loss_reason import LossReason
 from .broken_tunnels import with_broken_tunnel
 from .result import TraceResult
+
+NEUTRON_SYNC_CHECK = "topology.sync"
 
 
 def match_causes(
