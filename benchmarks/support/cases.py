@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 _NAME = "midonet.diagnostics"
 GUARD = """
@@ -71,6 +71,8 @@ _PLAYBOOKS = {
     "gather": _playbook("gather"),
     "analyse": _playbook("analyse", "-e midonet_record={record}", "localhost"),
     "analyse-anonymise": _playbook("analyse", "-e 'midonet_record={record} midonet_anonymise=true'", "localhost", about="nothing"),
+    "what_if": replace(_playbook("what_if", "-e 'midonet_record={record} midonet_down={host}'", "localhost", about="nothing"), is_new=True),
+    "what_if-list": replace(_playbook("what_if", "-e midonet_record={record}", "localhost", about="nothing"), is_new=True),
     "incidents": _playbook("incidents", "-e midonet_record_dir={record}/..", "localhost", about="nothing"),
     "list_checks": _playbook("list_checks", hosts="localhost"),
 }

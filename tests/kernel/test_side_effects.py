@@ -225,8 +225,8 @@ def test_every_playbook_leaves_the_datapath_alone(guest: Guest, tmp_path: Path) 
     playbooks = {path.stem for path in ROOT.glob("playbooks/[a-z]*.yml")}
     # The connectivity test adds ports on purpose; tests/live/tools checks that it leaves nothing.
     # split runs the commands of gather, but only on servers, and the guest is not one.
-    # repair runs those of troubleshoot, and then only the controller sends requests.
-    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split", "repair"} == set(records)
+    # repair and what_if run those of troubleshoot, and then only the controller works.
+    assert playbooks - CONTROLLER_ONLY_PLAYBOOKS - {"connectivity", "split", "repair", "what_if"} == set(records)
 
 
 def test_control_unguarded_tools_load_modules(guest: Guest) -> None:

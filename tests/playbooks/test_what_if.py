@@ -239,3 +239,10 @@ def test_an_importing_playbook_gets_the_verdict(ansible: AnsibleRunner) -> None:
     plays = [{"import_playbook": "midonet.diagnostics.what_if"}, {"hosts": "localhost", "tasks": [show]}]
     options = ("-e", f"midonet_record={path} midonet_down=gw*", "-e", "midonet_defer_failure=true")
     assert "got faults broken" in ansible.own_playbook(plays, *options, ANSIBLE_STDOUT_CALLBACK="default").text
+
+
+def test_losing_cassandra_degrades_old_agents_and_costs_no_connection(in_process: InProcess) -> None:
+    ended = ask(in_process, "2015.06-healthy", "cassandra@nsdb1")
+    assert (ended.code, in_process.result["outcome"]) == (EXIT_OK, "degraded")
+    assert "may not survive a migration" in ended.text
+    assert ask(in_process, "2015.06-healthy", "cassandra@nsdb1", fail_on="warn").code == EXIT_FAILED

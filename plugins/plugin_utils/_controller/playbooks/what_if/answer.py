@@ -9,6 +9,7 @@ from contextlib import suppress
 from typing import TypedDict
 
 from ...diagnosis.impact import count_vms, vm_entry
+from ...grouping import group_by
 from ...model import FUNCTIONS, Function, Vm
 from ...record.diagnosis import AffectedVm, ImpactEntry, NotChecked
 from ...texts import sentence
@@ -21,7 +22,7 @@ from .cloud import Cloud
 from .duty import EffectState
 from .expectations import ExpectationEntry, Required, broken_by
 from .outage import Outage
-from .prediction import Outcome, Prediction
+from .prediction import OUTCOMES, Outcome, Prediction
 
 FORMAT = 1
 STATE_NAMES: dict[str, str] = {"broken": "lost", "degraded": "degraded", "unknown": "not known", "interrupted": "interrupted"}
@@ -96,7 +97,7 @@ def outage_entry(prediction: Prediction, required: Sequence[Required], balancers
 def severity(outage: OutageEntry) -> tuple[object, ...]:
     """Return a sort key that puts certain losses first, and of those the one with most VMs and functions."""
     lost = outage["impact"]["functions"]
-    return outage["outcome"] != "faults", -outage["impact"]["vm_count"], -len(lost), len(outage["hosts"]), natural(outage["name"])
+    return OUTCOMES.index(outage["outcome"]), -outage["impact"]["vm_count"], -len(lost), len(outage["hosts"]), natural(outage["name"])
 
 
 def functions_in(outage: OutageEntry, state: EffectState) -> str:
@@ -107,7 +108,9 @@ def functions_in(outage: OutageEntry, state: EffectState) -> str:
 def cost_of(outage: OutageEntry) -> str:
     """Say in a few words what an outage costs, such as "external connectivity lost"."""
     parts = [f"{names} {STATE_NAMES[state]}" for state in ("broken", "degraded") if (names := functions_in(outage, state))]
-    return "; ".join(parts) or ("a service lost" if outage["outcome"] == "faults" else "not known")
+    if outage["outcome"] == "incomplete":
+        return STATE_NAMES["unknown"]
+    return "; ".join(parts) or "a service lost"
 
 
 def summary_of_outage(outage: OutageEntry, gaps: Sequence[NotChecked]) -> str:
@@ -118,16 +121,21 @@ def summary_of_outage(outage: OutageEntry, gaps: Sequence[NotChecked]) -> str:
         return sentence(t"without {name}: {cost_of(outage)}; {others:VM} on other hosts affected", t"without {name}: {cost_of(outage)}")
     if reasons := [*(gap["text"] for gap in gaps), *(effect["text"] for effect in outage["effects"] if effect["state"] == "unknown")]:
         return f"without {name}: not known, because {reasons[0]}"
+    if outage["outcome"] == "degraded":
+        return f"without {name}: {cost_of(outage)}, but no other VM loses a connection"
     result = sentence(t"safe for all but {own:VM} there", t"safe")
     return f"without {name}: {result}{', after an interruption' if outage['effects'] else ''}"
 
 
 def summary_of_list(outages: Sequence[OutageEntry], gaps: Sequence[NotChecked]) -> str:
     """Return the last line of the list of single points of failure."""
-    certain = sum(outage["outcome"] == "faults" for outage in outages)
+    by_outcome = group_by(outages, lambda outage: outage["outcome"])
+    certain = len(by_outcome.get("faults", ()))
     parts = [f"{certain:,} single {'point' if certain == 1 else 'points'} of failure"] if certain else []
-    if len(outages) > certain:
-        parts.append(f"not known for {hosts(outage['name'] for outage in outages[certain:])}")
+    if doubtful := by_outcome.get("incomplete"):
+        parts.append(f"not known for {hosts(outage['name'] for outage in doubtful)}")
+    if degrading := by_outcome.get("degraded"):
+        parts.append(f"degraded without {hosts(outage['name'] for outage in degrading)}")
     if gaps:
         parts.append(f"the list may be incomplete, because {gaps[0]['text']}")
     return "; ".join(parts) or "no single point of failure"
@@ -152,7 +160,7 @@ def balancers_behind(cloud: Cloud, vms: Sequence[Vm]) -> list[str]:
     topology = cloud.fleet.topology
     members = {member.address for member in topology.pool_members.values()}
     addresses = RunningVms(topology).by_port if members and vms else {}
-    found = set()
+    found: set[str] = set()
     for vm in vms:
         if own := [entry.address for entry in addresses.get(vm.port, ()) if entry.address in members]:
             with suppress(NotSimulated):  # the gaps of the cloud say so

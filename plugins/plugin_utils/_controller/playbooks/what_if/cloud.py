@@ -137,7 +137,8 @@ def _server_states(fleet: Fleet, impact: Impact, kind: str) -> dict[str, bool | 
 
 def _clients(fleet: Fleet) -> dict[str, dict[str, ServerList]]:
     agents = (host for host in fleet.agents if not any(map(fleet.is_agent_dead, fleet.ids_by_name.get(host.name, ()))))
-    apis = {host: (host.api["config"] or {}).get("zookeeper_servers") for host in fleet.in_group("api")}
+    configs = {host: host.api["config"] for host in fleet.in_group("api")}
+    apis = {host: config["zookeeper_servers"] if config else None for host, config in configs.items()}
     others = (host_name(fleet, host.id) for host in fleet.topology.hosts.values() if host.alive is not False and host.id not in fleet.by_id)
     lists = {host.name: _server_list(fleet, host, host.configured_servers("zookeeper")) for host in agents}
     return {

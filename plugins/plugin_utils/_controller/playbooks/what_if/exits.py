@@ -86,7 +86,7 @@ class Exits:
 
     def _other_routes(self, routes: Sequence[Route]) -> dict[tuple[frozenset[str], ...], list[str]]:
         """Group the specific routes' destinations by their hosts, those that have another way there, and those that may have."""
-        prefixes = defaultdict(list)
+        prefixes: dict[tuple[frozenset[str], ...], list[str]] = defaultdict(list)
         for (_source, destination), alike in group_by(routes, lambda route: (route.source, route.destination)).items():
             if not is_default_route(alike[0]):
                 covering = [route for route in routes if is_within(destination, [route.destination]) and _takes_source(route, alike[0])]

@@ -85,8 +85,10 @@ def _state_under(effect: Effect, required: Required) -> ExpectationState | None:
     ports = {function: {vm.port for vm in vms} for function, vms in effect.users.items() if function not in ("changes", "metadata")}
     is_cut_off = "dhcp" in ports or "tunnels" in ports  # only an agent's failure takes these
     concerned = required.ports if is_cut_off or effect.is_partial else required.beyond
-    if any(concerned & users for users in ports.values()):
-        may_use_it = is_cut_off or required.has_external or required.has_address or effect.state == "unknown"
-        is_certain = effect.state == "broken" and not effect.is_partial
-        return "broken" if is_certain else "unknown" if may_use_it else None
-    return "unknown" if required.has_address and required.has_external and "outside" in ports else None
+    if not any(concerned & users for users in ports.values()):
+        may_lose_address = is_cut_off or (required.has_external and "outside" in ports)
+        return "unknown" if required.has_address and may_lose_address else None
+    if effect.state == "broken" and not effect.is_partial:
+        return "broken"
+    is_beyond_vms = required.has_external or required.has_address
+    return "unknown" if is_beyond_vms or effect.state == "unknown" else None

@@ -62,7 +62,7 @@ def parse_outage(names: Sequence[str], hosts: Mapping[str, PlannedHost], groups:
     stopped: dict[Service, set[str]] = {}
     unlabelled: set[str] = set()
     for name in names:
-        service, place = ("host", name) if name in hosts else _split(name)
+        service, place = _split(name, hosts)
         matching = _hosts_named(place, hosts, groups)
         if service != "host":
             matching = [host for host in matching if set(_GROUPS_BY_SERVICE[service]).intersection(hosts[host].groups)]
@@ -81,10 +81,10 @@ def single_outages(hosts: Mapping[str, PlannedHost]) -> list[Outage]:
     return [*of_racks, *(Outage(host, {"host": [host]}) for host in hosts)]
 
 
-def _split(name: str) -> tuple[Service, str]:
+def _split(name: str, hosts: Collection[str]) -> tuple[Service, str]:
     """Split SERVICE@PLACE, in which the service is optional. Raises UserError."""
     written, at, place = name.partition("@")
-    if not at:
+    if not at or name in hosts:
         return "host", name
     if written.lower() not in _SERVICES_BY_NAME:
         raise UserError(f"midonet_down={name}: write SERVICE@HOST, where the services are {listed(list(_GROUPS_BY_SERVICE))}")

@@ -19,7 +19,7 @@ from .answer import Answer, cost_of
 from .screen import lines_of, reason_of, title_of
 
 _TEMPLATE = Path(__file__).with_name("page.html.j2")
-_STATUS_BY_OUTCOME = {"faults": "fail", "incomplete": "unknown", "safe": "pass"}
+_STATUS_BY_OUTCOME = {"faults": "fail", "incomplete": "unknown", "degraded": "warn", "safe": "pass"}
 _STATUS_BY_HOST_STATE = {"at_fault": "fail", "affected": "warn", "not_checked": "unknown", "sound": "pass"}
 
 

@@ -21,9 +21,10 @@ from .cloud import Cloud
 from .duty import Duty, Effect, EffectState, Users
 from .outage import Outage
 
-type Outcome = Literal["faults", "incomplete", "safe"]
+type Outcome = Literal["faults", "incomplete", "degraded", "safe"]
 
-STATES: Sequence[EffectState] = ("broken", "degraded", "unknown", "interrupted")  # the worst first
+STATES: Sequence[EffectState] = ("broken", "unknown", "degraded", "interrupted")  # the worst first
+OUTCOMES: Sequence[Outcome] = ("faults", "incomplete", "degraded", "safe")  # for each of those states
 _OF_AN_AGENT: Sequence[Function] = ("tunnels", "connections", "outside", "dhcp", "metadata")
 
 
@@ -45,10 +46,7 @@ class Prediction(Struct, frozen=True):
 
     @property
     def outcome(self) -> Outcome:
-        states = {effect.state for effect in self.effects}
-        if states & {"broken", "degraded"}:
-            return "faults"
-        return "incomplete" if "unknown" in states else "safe"
+        return OUTCOMES[STATES.index(self.effects[0].state)] if self.effects else "safe"
 
     def impact_entry(self) -> ImpactEntry:
         """Count the VMs and projects that would lose something, as a diagnosis does for a cause."""
@@ -60,10 +58,10 @@ class Prediction(Struct, frozen=True):
 def predict(cloud: Cloud, outage: Outage) -> Prediction:
     """Predict an outage. It is not safe if it would cost more with the hosts that lack the label which names it."""
     prediction = _Predictor(cloud, outage).prediction()
-    if prediction.outcome != "safe" or not outage.unlabelled:
+    if not outage.unlabelled:
         return prediction
     wider = replace(outage, stopped={service: {*named, *outage.unlabelled} for service, named in outage.stopped.items()})
-    if _Predictor(cloud, wider).prediction().outcome == "safe":
+    if _Predictor(cloud, wider).prediction().outcome in ("safe", "degraded") or prediction.outcome == "faults":
         return prediction
     doubt = Effect("unknown", f"it may cost more: midonet_labels does not say where {hosts(outage.unlabelled)} would be", {})
     return replace(prediction, effects=[doubt, *prediction.effects])
@@ -102,8 +100,8 @@ class _Predictor:
         has_cluster = _any(self._states_after("api"))
         for duty in self._cloud.duties:
             failed = self._failed[duty.service] | (self._failed["agent"] if duty.service == "bgp" else set())
-            if not failed.isdisjoint(duty.hosts) and (duty := self._for_others(duty)):
-                yield duty.effect_without(failed, has_cluster)
+            if not failed.isdisjoint(duty.hosts) and (needed := self._for_others(duty)):
+                yield needed.effect_without(failed, has_cluster)
 
     # ZooKeeper
 
@@ -177,15 +175,12 @@ class _Predictor:
         group = self._cloud.group("cassandra")
         if not group.needed or not self._is_touched("cassandra"):
             return
-        states = [*self._states_after("cassandra").values(), *[None] * group.uncollected]
-        users: Users = {"connections": []}
+        # Agents forward without Cassandra. MidoNet's keyspace has one replica unless replication_factor was raised.
         risk = "so open connections may not survive a migration or an agent's restart"
-        if states.count(True) >= group.needed:
+        if self._group_after(group).works_without():
             yield Effect("interrupted", f"with fewer than three replicas, Cassandra loses some flow state, {risk}", {})
-        elif states.count(True) + states.count(None) >= group.needed:
-            yield Effect("unknown", f"it is not known whether enough Cassandra nodes are left, {risk}", users)
         else:
-            yield Effect("degraded", f"too few Cassandra nodes are left to store flow state, {risk}", users)
+            yield Effect("degraded", f"too few Cassandra nodes are known to be left to store flow state, {risk}", {"connections": []})
 
     # Helpers
 

@@ -10,8 +10,9 @@ from ...texts import sentence
 from ...texts.plain import hosts, moment, plain
 from ...topology.explain import names
 from .answer import EXPECTATION_NAMES, STATE_NAMES, Answer, OutageEntry, cost_of, functions_in
+from .duty import EffectState
 
-_STYLES = {"broken": "red", "degraded": "red", "unknown": "yellow", "interrupted": ""}
+_STYLES: dict[EffectState, str] = {"broken": "red", "unknown": "yellow", "degraded": "yellow", "interrupted": ""}
 _MAX_NAMED = 6
 _MAX_LINES = 12  # of one kind, unless the page is verbose
 
@@ -55,7 +56,7 @@ def lines_of(outage: OutageEntry, most: int | None = None) -> list[tuple[str, st
             lines.append((STATE_NAMES[state], text, style) if index == 0 else ("", text, ""))
     impact = outage["impact"]
     others = impact["vm_count"]
-    no_others = "none is known to lose anything" if outage["outcome"] != "safe" else "none loses anything"
+    no_others = "none is known to lose anything" if outage["outcome"] == "incomplete" else "none loses a connection"
     lines.append(("other VMs", sentence(t"{others}: {_name_vms(impact)}", t"{others}") if others else no_others, ""))
     own = names.listing(dict.fromkeys(vm["name"] for vm in outage["own_vms"]), _MAX_NAMED)
     lines.append(("their VMs", sentence(t"{outage['own_vm_count']}, without any connection: {own}", t"none"), ""))
@@ -80,7 +81,7 @@ def _name_vms(impact: ImpactEntry) -> str:
 
 
 def _row(outage: OutageEntry) -> list[str]:
-    others = f"{outage['impact']['vm_count']:,}" if outage["outcome"] == "faults" else "?"
+    others = f"{outage['impact']['vm_count']:,}" if outage["outcome"] != "incomplete" else "?"
     return [plain(outage["name"]), others, cost_of(outage), plain(reason_of(outage))]
 
 

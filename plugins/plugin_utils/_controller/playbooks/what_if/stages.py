@@ -15,6 +15,7 @@ from ...analysis.vm_names import directory_of
 from ...diagnosis.hosts import HostState, HostVerdict
 from ...diagnosis.verdict import exceeded
 from ...expectations.file import load_expectations
+from ...record.diagnosis import NotChecked
 from ...record.manifest import PlannedHost
 from ...record.record import RecordError
 from ...report.terminal_page import TerminalPage
@@ -31,10 +32,10 @@ from .answer import Answer, OutageEntry
 from .cloud import cloud_of
 from .outage import Outage, parse_outage, single_outages
 from .page import what_if_page
-from .prediction import Outcome, predict
+from .prediction import OUTCOMES, Outcome, predict
 from .screen import what_if_screen
 
-_HOST_STATES: Mapping[Outcome, HostState] = {"faults": "at_fault", "incomplete": "not_checked", "safe": "sound"}
+_HOST_STATES: Mapping[Outcome, HostState] = {"faults": "at_fault", "incomplete": "not_checked", "degraded": "at_fault", "safe": "sound"}
 
 
 def check_question(run: RunState) -> None:
@@ -120,10 +121,8 @@ def _build_answer(run: RunState, analysis: Analysis, asked: Outage | None) -> An
 
 
 def _worst(outages: list[OutageEntry], has_gaps: bool) -> Outcome:
-    outcomes = {outage["outcome"] for outage in outages}
-    if "faults" in outcomes:
-        return "faults"
-    return "incomplete" if has_gaps or "incomplete" in outcomes else "safe"
+    at_best: Outcome = "incomplete" if has_gaps else "safe"
+    return min([at_best, *(outage["outcome"] for outage in outages)], key=OUTCOMES.index)
 
 
 def _host_verdicts(answer: Answer, hosts: Mapping[str, PlannedHost]) -> dict[str, HostVerdict]:
@@ -160,7 +159,7 @@ def _fleet_verdict(answer: Answer, hosts: dict[str, HostVerdict], record: str) -
         },
         "not_checked": [
             *answer["not_checked"],
-            *({"text": effect["text"], "hosts": outage["hosts"], "fix": ""} for outage, effect in doubts),
+            *(NotChecked(text=effect["text"], hosts=outage["hosts"], fix="") for outage, effect in doubts),
         ],
         "hosts": hosts,
         "record": record,
