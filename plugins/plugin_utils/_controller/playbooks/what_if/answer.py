@@ -106,11 +106,11 @@ def functions_in(outage: OutageEntry, state: EffectState) -> str:
 
 
 def cost_of(outage: OutageEntry) -> str:
-    """Say in a few words what an outage costs, such as "external connectivity lost"."""
-    parts = [f"{names} {STATE_NAMES[state]}" for state in ("broken", "degraded") if (names := functions_in(outage, state))]
+    """Say in a few words what an outage costs, such as "external connectivity would be lost"."""
+    parts = [f"{names} would be {STATE_NAMES[state]}" for state in ("broken", "degraded") if (names := functions_in(outage, state))]
     if outage["outcome"] == "incomplete":
         return STATE_NAMES["unknown"]
-    return "; ".join(parts) or "a service lost"
+    return "; ".join(parts) or "a service would be lost"
 
 
 def summary_of_outage(outage: OutageEntry, gaps: Sequence[NotChecked]) -> str:
@@ -150,7 +150,7 @@ def notes_on_cloud(cloud: Cloud, asked: Outage | None) -> Iterator[str]:
     gateways = {host for group in groups if group.kind == "gateway" for host in group.serving}
     unseen = set(cloud.unseen_gateways).difference(asked.hosts if asked else ())
     if unseen and len(gateways) > 1 and (asked is None or asked.hosts & gateways):
-        yield f"no traffic was seen through {hosts(unseen)}, so only the playbook connectivity can show that the upstream routers use it"
+        yield f"no traffic was seen through {hosts(unseen)}; the playbook connectivity can test that the upstream routers use each gateway"
     if cloud.impact.failures:
         yield "the cloud has faults already, which troubleshoot names; this shows only what the outage adds"
 

@@ -39,6 +39,8 @@ def what_if_page(answer: Answer, hosts: Mapping[str, PlannedHost], verdicts: Map
 
     def host_box(name: str) -> _Box:
         status = _STATUS_BY_HOST_STATE[verdicts[name]["state"]] if name in verdicts else ""
+        if name in by_name:
+            status = _STATUS_BY_OUTCOME[by_name[name]["outcome"]]
         return _Box(name, status, ", ".join(hosts[name].groups), name in down)
 
     def rack_box(rack: str) -> _Box:
