@@ -48,6 +48,7 @@ TESTED_ELSEWHERE = {
     "diagnostics.connectivity": "tests/playbooks/test_connectivity.py",
     "diagnostics.incidents": "tests/playbooks/test_incidents.py",
     "diagnostics.repair": "tests/analysis/topology/test_real_fixes.py",
+    "diagnostics.watch": "tests/analysis/playbooks/watch/test_watch.py",
     "midonet_handover": "tests/live/slices/test_isolated_workers.py",
     "flows.txt": "tests/playbooks/test_ad_hoc.py",
     "inventories/healthy.yml": "tests/playbooks/test_readme.py",

@@ -14,12 +14,12 @@ STEPS = Path(__file__).with_suffix(".yml")
 _INTRODUCTION = """\
 # MidoNet's Troubleshooting Guide
 
-The guide describes manual checks. These are its steps, in our numbering. Each has a command that shows the same on all hosts, and the checks
-that automate it. `troubleshoot` runs them all.
+The guide describes manual checks. These are its steps, in our numbering. Each has a command that shows the same on all hosts, and the
+checks that automate it. `troubleshoot` runs them all.
 
 Add `-i INVENTORY` to each command. Replace `HOST` with a host of the inventory, `VM` and `OTHER_VM` with [names of VMs](names.md), and
-`VM_ADDRESS` and `PORT_UUID` with a VM's address and port. [Filters](../tasks/one-question.md#parse-a-commands-output) parse the output of the
-guide's own commands."""
+`VM_ADDRESS` and `PORT_UUID` with a VM's address and port. [Filters](../tasks/one-question.md#parse-a-commands-output) parse the output
+of the guide's own commands."""
 
 
 def index() -> Iterator[str]:

@@ -18,8 +18,8 @@ from .markup import table
 INTRODUCTION = """\
 # Modules, plugins and roles
 
-`ansible-doc midonet.diagnostics.NAME` shows the same text, with `-t filter`, `-t role`, `-t inventory` or `-t callback` where needed. Internal
-modules are only for our playbooks and roles, and may change in any release."""
+`ansible-doc midonet.diagnostics.NAME` shows the same text, with `-t filter`, `-t role`, `-t inventory` or `-t callback` where needed.
+Internal modules are only for our playbooks and roles, and may change in any release."""
 
 _HEADINGS = {"module": "Modules", "filter": "Filters", "inventory": "Inventory plugin", "callback": "Callbacks"}
 # Ansible's markup, such as O(name). A backslash escapes a parenthesis.
@@ -40,8 +40,9 @@ def pages() -> dict[str, Iterable[str]]:
                 found[f"modules/{name}.md"] = _page(full_name, kind, plugin)
                 rows.append((f"[{name}](modules/{name}.md)", summary))
         index += [f"## {heading}", table(("name", "purpose"), rows)]
-    roles = {name.rpartition(".")[2]: role["entry_points"]["main"]["short_description"] for name, role in sorted(documented["role"].items())}
-    index += ["## Roles", table(("name", "purpose"), [(f"[{name}](../../roles/{name}/README.md)", text) for name, text in roles.items()])]
+    roles = {name.rpartition(".")[2]: role["entry_points"]["main"]["short_description"] for name, role in documented["role"].items()}
+    rows = [(f"[{name}](../../roles/{name}/README.md)", text) for name, text in sorted(roles.items())]
+    index += ["## Roles", table(("name", "purpose"), rows)]
     return found
 
 
