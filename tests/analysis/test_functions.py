@@ -161,7 +161,7 @@ def test_compare_never_calls_a_function_ok_that_has_become_unknown(accept_incomp
     after = real_record("cloud-healthy-readme", tmp_path, without_bgp_routes, accept_incomplete=accept_incomplete)
     comparison = compare_records(healthy, after)
     assert comparison["verdict"]["exceeded"] is fails
-    assert "external connectivity: not tested before, unknown now" in comparison_screen(comparison)
+    assert "external connectivity: no fault found before, not checked now" in comparison_screen(comparison)
     assert " ok " not in comparison_screen(comparison)
 
 

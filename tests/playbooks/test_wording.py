@@ -9,10 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collector.command import Output
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_descriptions import (
-    NEUTRON_SYNC_CHECK,
-    not_checked,
-)
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.check_descriptions import not_checked
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.trace.observe.tool_results import (
     START_ROUND,
     UNDO_ROUND,
@@ -138,7 +135,7 @@ def test_missing_credentials_take_one_line_and_only_if_neutron_is_used(name: str
 
 
 def test_another_reason_for_not_comparing_with_neutron_is_given_in_full() -> None:
-    assert not_checked([NEUTRON_SYNC_CHECK], "", "Neutron did not respond in time").endswith(": Neutron did not respond in time")
+    assert not_checked(["topology.sync"], "", "Neutron did not respond in time").endswith(": Neutron did not respond in time")
 
 
 @pytest.mark.parametrize(("name", "is_suggested"), [("static-healthy-idle", True), ("demo-healthy", False), ("demo-broken", False)])

@@ -157,8 +157,8 @@ def _functions_no_longer_verified(before: Side, after: Side) -> Iterator[str]:
     for function in after.diagnosis["functions"]:
         name, state = function["name"], function["state"]
         if earlier.get(name) in ("seen_working", "not_tested") and state in ("unknown", "left_out", "not_offered"):
-            before_state, after_state = FUNCTION_STATE_NAMES[earlier[name]], FUNCTION_STATE_NAMES[state]
-            yield f"{FUNCTION_NAMES[name]}: {before_state} before, {after_state} now; {function['detail']}"
+            before_state = "working" if earlier[name] == "seen_working" else "no fault found"
+            yield f"{FUNCTION_NAMES[name]}: {before_state} before, {FUNCTION_STATE_NAMES[state]} now; {function['detail']}"
 
 
 # ---- matching the findings of both records
