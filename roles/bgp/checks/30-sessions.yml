@@ -41,7 +41,7 @@ checks:
     # STALE, DELAY and PROBE are ordinary ageing.
     fails_when: session.neighbour_state in ['failed', 'incomplete']
     keeps: [namespace]
-    message: "{address} does not answer ARP in {namespace}; its neighbour entry is {session.neighbour_state}"
+    message: "{address} does not answer ARP in {namespace}; neighbour state: {session.neighbour_state}"
     remedy: Check that router {address} is up and has that address, and the VLAN and switches between it and the uplink of {host}.
     unknown_reason: the neighbour table of the namespace was not read
     report:
