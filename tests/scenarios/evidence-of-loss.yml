@@ -67,7 +67,7 @@ locate-behind-an-uplink-that-admits-one-range:
   vars: {midonet_vm: 10.0.1.11}
   edits:
     - &idle {hosts: [compute1, gw1], command: overlay.flow_sample, remove_lines: ' 100\.64\.9\.9 '}
-  truth: {outcome: faults, screen_says: [chain edge-in]}
+  truth: {outcome: faults, screen_says: [chain edge-in, drops packets that are not from]}
 
 locate-behind-a-filter-of-reserved-networks:
   about: the uplink drops 192.0.2.0/24, as filters of reserved networks do
