@@ -184,6 +184,15 @@ def test_sessions_that_expired_together_are_one_event():
     assert late_expiry.text.startswith("the session ")
 
 
+@pytest.mark.parametrize(("is_created", "event_count"), [(True, 0), (False, 1)], ids=["created", "deleted"])
+def test_the_timeline_leaves_out_the_creation_of_a_host_but_not_its_deletion(is_created: bool, event_count: int):
+    topology = ten_cuts.load()
+    node = {"at": [next(iter(topology.hosts))], "name": "compute2"}
+    write = Write("Host", None, node, node) if is_created else Write("Host", node, None, node)
+    topology.history = replace(topology.history, transactions=[Transaction(1, 1000, None, "", [write])])
+    assert len(events.timeline(topology)) == event_count
+
+
 def test_an_anonymised_record_keeps_its_history_without_former_names(record, tmp_path):
     anonymised, _aliases = merge.anonymised(record, tmp_path / "anonymised")
     original_events = events.timeline(Analysis(record).topology)

@@ -75,7 +75,8 @@ def timeline(topology: Topology) -> list[Event]:
     if topology.history is None:
         return []
     describer = TransactionDescriber(topology, topology.history)
-    by_ending = group_by(filter(is_notable, topology.history.transactions), _agent_session_ending)
+    shown = (transaction for transaction in topology.history.transactions if is_notable(transaction) and not _registers_host(transaction))
+    by_ending = group_by(shown, _agent_session_ending)
     events = list(map(describer.event, by_ending.pop("", ())))  # the transactions that end no agent's session
     for endings in by_ending.values():
         events += map(describer.session_end_event, _group_into_bursts(endings))
@@ -156,6 +157,11 @@ def is_notable(transaction: Transaction) -> bool:
     if transaction.session_end:
         return True
     return not any(has_test_id(str(write.node["at"])) for write in transaction.writes)
+
+
+def _registers_host(transaction: Transaction) -> bool:
+    """Return whether a transaction only creates a host. Its agent does that at its first start, which "joined NSDB" already reports."""
+    return all(write.kind == "Host" and write.old is None for write in transaction.writes)
 
 
 def _agent_session_ending(transaction: Transaction) -> str:
