@@ -4,3 +4,5 @@ minor_changes:
     ``docs/README.md``.
   - An installed collection has the whole reference of checks, playbooks, modules and facts, without ``make docs``.
   - The example ``required-bgp.yml`` shows checks that require a BGP peer and an announced prefix.
+bugfixes:
+  - A variable overrides a threshold under ``limits`` in your own checks. It was ignored.

@@ -54,8 +54,9 @@ TESTED_ELSEWHERE = {
     "inventories/healthy.yml": "tests/playbooks/test_readme.py",
     "records/demo/after -e midonet_expectations": "tests/playbooks/test_readme.py",
 }
-# The healthy demo blocks the traced connection, has lost two, and does not show whether its VMs answer. All other commands exit with 0.
-FAILING = ("diagnostics.trace", "diagnostics.compare", "diagnostics.locate")
+# The healthy demo blocks the traced connection, has lost two, does not show whether its VMs answer, and has one gateway.
+# All other commands exit with 0.
+FAILING = ("diagnostics.trace", "diagnostics.compare", "diagnostics.locate", "diagnostics.what_if")
 
 
 def set_up(runner: AnsibleRunner, demo: str) -> None:
@@ -135,3 +136,13 @@ def test_the_example_checks_fail_only_if_a_required_peer_or_prefix_is_missing(in
     assert [finding["message"] for cause in diagnosis["causes"] for finding in cause["findings"]] == failing
     passes = [diagnosis["counts"]["by_check"][check].get("pass", 0) for check in ("site.bgp.peer", "site.bgp.prefix")]
     assert sum(passes) == 2 - len(failing)
+
+
+def test_a_variable_overrides_the_threshold_of_a_custom_check_and_the_record_keeps_it(in_process: InProcess) -> None:
+    set_up(in_process, "healthy")
+    checks = f"midonet_check_paths={EXAMPLES / 'required-bgp.yml'}"
+    ended = in_process.playbook("smoke", "-i", "hosts.ini", "-e", checks, "-e", "site_bgp_peer=198.51.100.9")
+    assert "there is no BGP session with 198.51.100.9" in ended.text
+    assert "site_bgp_peer=198.51.100.9" in " ".join(in_process.result["causes"][0]["confirm"])
+    assert in_process.playbook("analyse", "-e", "midonet_rules=record").code == EXIT_FAILED
+    assert in_process.playbook("analyse", "-e", checks).code == EXIT_OK

@@ -35,7 +35,7 @@ def example_of(playbook_or_module: str) -> str:
 
 
 def test_each_example_has_a_test_below() -> None:
-    tested = ["troubleshoot", "locate", "trace", "compare", "smoke", "analyse", "bgp_info", "reachability_info", "list_checks"]
+    tested = ["troubleshoot", "locate", "trace", "what_if", "compare", "smoke", "analyse", "bgp_info", "reachability_info", "list_checks"]
     assert list(map(example_of, tested)) == EXAMPLES
 
 
@@ -74,6 +74,13 @@ def test_the_example_of_trace_gives_the_reason_once_in_24_lines(ansible: Ansible
     assert ended.code == EXIT_FAILED, ended.output
     assert ended.text.count("lets tcp/22 in from 10.0.1.11") == 1
     assert len(ended.output.splitlines()) <= 24
+
+
+def test_the_example_of_what_if_tells_the_gateways_own_vms_from_the_others(in_process: InProcess) -> None:
+    ended = run(in_process, example_of("what_if"))
+    assert ended.code == EXIT_FAILED, ended.output
+    assert "external connectivity would be lost; 3 VMs on other hosts affected" in ended.text
+    assert "their VMs 3" in ended.text
 
 
 def test_the_example_of_compare_shows_a_lost_connection_and_a_command_that_proves_it(in_process: InProcess) -> None:

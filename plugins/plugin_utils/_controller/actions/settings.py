@@ -296,9 +296,11 @@ class Settings:
         """Read the options, thresholds and inventory from the task's variables, and reject unknown options in -e."""
         self._task_vars = task_vars
         self.extra_vars: dict[str, Any] = context.extra_vars(action.loader)
-        self._default_thresholds = default_thresholds()
-        run_options.refuse_unknown(self.extra_vars, self._default_thresholds)
         self.options = run_options.read(Options, task_vars, action.template)
+        self._default_thresholds = (
+            with_own_checks(self._custom_check_files)[0][-1].thresholds if self.options.check_paths else default_thresholds()
+        )
+        run_options.refuse_unknown(self.extra_vars, self._default_thresholds)
         if dry_run.is_set(task_vars, action.template) and not self.options.dry_run:
             raise UserError(dry_run.PARTIAL)
         self.thresholds = run_options.read_variables(task_vars, action.template, self._default_thresholds)
@@ -355,9 +357,7 @@ class Settings:
         return {group: set(groups[group]) for group in (name.rpartition("@")[2] for name in names) if group in groups}
 
     def checks(self) -> list[dict[str, Any]]:
-        """Validate the custom check files and return the content of each, with its file name added under "file"."""
-        if self._custom_check_files:
-            with_own_checks(self._custom_check_files)  # raises FileError if a check is invalid
+        """Return the content of each custom check file, with its file name added under "file"."""
         return [{"file": path.name, **to_builtins(content)} for path, content in self._custom_check_files]
 
     @cached_property
@@ -382,7 +382,8 @@ class Settings:
         if not playbook.vm_options:  # only all layers can show that a VM works
             roles = layers_of_run(self._task_vars, self.options)
             named_layers = [role for role in roles if role in self.options.layers or role in _tagged_layers(self._task_vars)]
-        limits = override_thresholds(self._default_thresholds, self.thresholds)
+        overridden = {name: self._default_thresholds[name] for name in self.thresholds}  # a custom check's defaults stay in its file
+        limits = override_thresholds({**default_thresholds(), **overridden}, self.thresholds)
         refuse_out_of_range(limits)
         return Criteria(
             limits=limits,

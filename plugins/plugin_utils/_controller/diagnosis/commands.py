@@ -62,7 +62,7 @@ def format_run_options(command_line: Mapping[str, Any], thresholds: Collection[s
 
     Args:
         command_line: The recorded options by Ansible's internal names ("subset" is --limit), and the extra variables.
-        thresholds: The names of check thresholds to keep in addition to the midonet_* variables.
+        thresholds: The names of check thresholds to keep in addition to the midonet_* and site_* variables.
 
     Returns:
         (connection options, playbook options), such as ("-i prod --become", "--limit gw1 -e midonet_minutes=5").
@@ -74,7 +74,7 @@ def format_run_options(command_line: Mapping[str, Any], thresholds: Collection[s
             login += _option_arguments(option, safe.get(name))
     options = _option_arguments(ANSIBLE_OPTIONS["subset"], safe.get("subset"))
     for name, value in safe.items():
-        if re.fullmatch(r"midonet_\w+", name) or name in thresholds:
+        if re.fullmatch(r"(midonet|site)_\w+", name) or name in thresholds:
             options += ["-e", _extra_variable(name, value)]
     return shlex.join(login) or "-i INVENTORY", shlex.join(options)
 

@@ -161,7 +161,7 @@ class Impact(Struct, frozen=True, dict=True):
                 phrases[group.kind] = (
                     f"{serving:,} of {members} are left"
                     if serving > 1
-                    else sentence(t"{serving} of {members} is left", t"none of {members} is known to work")
+                    else sentence(t"{serving} of {members} is left", t"no {_MEMBERS[group.kind].removesuffix('s')} is known to work")
                 )
         return list(phrases.values())
 

@@ -232,7 +232,7 @@ def reopen(run: RunState) -> None:
 
 def judged_by(run: RunState, settings: Criteria) -> dict[str, Any]:
     """Return what a manifest stores of an analysis: its settings, and under "given" the options with which a live run has the same."""
-    repeated = {*_FILES_OF_CRITERIA, *default_thresholds()}
+    repeated = {*_FILES_OF_CRITERIA, *settings.limits}
     return structs.asdict(settings) | {"given": {name: value for name, value in run.invocation.given.items() if name in repeated}}
 
 
@@ -282,7 +282,9 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        criteria.limits = override_thresholds(default_thresholds(), {**recorded.limits, **run.invocation.thresholds})
+        custom = {name: value for name, value in recorded.limits.items() if any(name in file.get("limits", ()) for file in recorded.checks)}
+        defaults = {**custom, **criteria.limits, **default_thresholds()}
+        criteria.limits = override_thresholds(defaults, {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.expectations = criteria.expectations or recorded.expectations
         criteria.maintenance = criteria.maintenance or recorded.maintenance
