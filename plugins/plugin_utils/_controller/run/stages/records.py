@@ -282,8 +282,7 @@ def criteria_for(run: RunState, record: Record, note_prefix: str = "") -> Criter
     note = f"not used: {differences} that came with the record; -e midonet_rules=record uses them"
     if run.options.rules == "record":
         note = f"used: {differences} that came with the record"
-        custom = {name: value for name, value in recorded.limits.items() if any(name in file.get("limits", ()) for file in recorded.checks)}
-        defaults = {**custom, **criteria.limits, **default_thresholds()}
+        defaults = {**recorded.limits, **criteria.limits, **default_thresholds()}  # the first two add those of custom checks
         criteria.limits = override_thresholds(defaults, {**recorded.limits, **run.invocation.thresholds})
         criteria.waivers = criteria.waivers or recorded.waivers
         criteria.expectations = criteria.expectations or recorded.expectations
