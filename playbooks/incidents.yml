@@ -1,5 +1,5 @@
 ---
-# List the incidents of the last 24 hours and the periods without runs, without contacting a host (docs/tasks/what-happened.md).
+# List the incidents of the last 24 hours and the periods without runs, without contacting a host (docs/tasks/get-alerts.md#what-happened-last-night).
 #
 #   ansible-playbook midonet.diagnostics.incidents [-e midonet_since=7d] [-e midonet_close=ID]
 

@@ -1,6 +1,6 @@
 ---
 # List the checks, including your own, without an inventory. For a single check, also show its thresholds, proof and fix
-# (docs/tasks/run-one-check.md).
+# (docs/tasks/checks.md).
 #
 #   ansible-playbook midonet.diagnostics.list_checks [-e 'midonet_checks=bgp.*']
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Open a record from Python, and get its facts, findings, diagnosis and topology (docs/reference/python.md).
+"""Open a record from Python, and get its facts, findings, diagnosis and topology (docs/reference/outputs.md#python).
 
 This is the collection's only public Python module. Everything in _controller may change without notice.
 """

@@ -12,7 +12,7 @@ from random_faults.journal import Run
 
 Grade = Literal["exact", "wider", "wrong", "incomplete", "green"]
 Mode = Literal["idle", "traffic", "connectivity"]
-# A person's grades, by draw and mode.
+# The grades of the runs that no rule decides, by draw and mode.
 Overrides = dict[str, dict[Mode, Grade]]
 
 

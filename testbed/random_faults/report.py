@@ -22,7 +22,7 @@ HEADINGS: dict[Grade, str] = {
 TITLES: dict[Mode, str] = {"idle": "troubleshoot, idle", "traffic": "troubleshoot, with traffic", "connectivity": "connectivity, on the misses"}
 CAVEAT = """\
 Only "green" and "incomplete" are certain. The other grades are guesses from the first cause's host and words, and are marked with "?" below.
-A person has to read those runs, and put their grades into grades.yml, such as `link-58: {idle: wider, traffic: wrong}`.
+Read those runs, and put their grades into grades.yml, such as `link-58: {idle: wider, traffic: wrong}`.
 """
 
 

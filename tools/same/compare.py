@@ -3,7 +3,7 @@
 
 Diagnoses are left to the pinned verdicts in tests/scenarios/verdicts. Both trees analyse the same records, which this tree writes
 (inputs.py). Each is observed by its own snapshot.py, so the code in between may be restructured freely.
-Exits with 1 if anything but wording differs. Changes of wording are listed, for a person to read.
+Exits with 1 if anything but wording differs. Changes of wording are only listed.
 """
 
 from __future__ import annotations

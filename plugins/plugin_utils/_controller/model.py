@@ -29,7 +29,7 @@ UNREPORTED: tuple[Status, ...] = ("pass", "skipped")
 RUN_CHECK_PREFIX = "meta."  # begins the ID of each check about the run itself, which says nothing about the cloud
 EVALUATED: tuple[Status, ...] = ("pass", "info", "warn", "fail")
 
-# How far a finding's status can be trusted. docs/internals/confirmation.md has a table of them.
+# How far a finding's status can be trusted. docs/internals/verdict.md#confirmation has a table of them.
 FindingState = Literal[
     "definite",  # the status needs no qualification
     "transitional",  # it is about a VM that is booting, migrating or otherwise changing

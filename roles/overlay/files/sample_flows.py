@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print a sample of the flows of MidoNet's datapath (docs/internals/confirmation.md). Runs on hosts, with Python 2.7 or 3.
+"""Print a sample of the flows of MidoNet's datapath (docs/internals/verdict.md#confirmation). Runs on hosts, with Python 2.7 or 3.
 
 Its one argument is "SIZE [ADDRESS...]": the size of the sample, and any IP addresses whose flows take priority.
 """
@@ -132,7 +132,7 @@ def conversations(flows, now_ms):
             continue
         received = decision.received
         hits, _size, used_ms = usage(flow)
-        # Skip stale flows: an agent can leave a reply's flow in the datapath permanently (docs/behaviour.md). A flow that was never hit
+        # Skip stale flows: an agent can leave a reply's flow in the datapath permanently. A flow that was never hit
         # has no age, so it is only kept if it looks like a request.
         may_be_request = received.is_opening or received.source_port > received.destination_port
         is_current = now_ms - used_ms < FLOW_LIFETIME_MS if hits else may_be_request

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Print individual 5.x objects, each with the related nodes that the controller expects (docs/internals/topology-code.md)."""
+"""Print individual 5.x objects, each with the related nodes that the controller expects (docs/internals/architecture.md)."""
 
 import collections
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Print the virtual topology from ZooKeeper. The collector sends this program to a host, which may only have Python 2.7.
 
-It only reads, and sets no watch. Exit code 0 means finished. docs/internals/topology-code.md has the output. Its argument has these words:
+It only reads, and sets no watch. Exit code 0 means finished. docs/internals/architecture.md has the output. Its argument has these words:
 
 SECONDS     the time allowed
 SERVER      the server to query if the host's configuration names none

@@ -3,7 +3,7 @@
 """Print the virtual topology and its history from the files of this host's ZooKeeper. The host may only have Python 2.7.
 
 The output is only valid with exit code 0. Otherwise its header shows what these files hold, so that the controller can choose another
-member (docs/internals/topology-code.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and $NSDB_REQUEST has a JSON object with:
+member (docs/internals/architecture.md). The argument is "SECONDS ADDRESS PORT ZOO_CFG", and $NSDB_REQUEST has a JSON object with:
 
 generation, root  MidoNet's generation and root path, as configured on a MidoNet host
 ago_s, since_s    where the history should begin: that long ago, or at that time

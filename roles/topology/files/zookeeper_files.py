@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Parse ZooKeeper's snapshot files and transaction logs, as releases 3.4 to 3.10 write them. See docs/internals/topology-code.md."""
+"""Parse ZooKeeper's snapshot files and transaction logs, as releases 3.4 to 3.10 write them. See docs/internals/architecture.md."""
 
 import collections
 import gzip

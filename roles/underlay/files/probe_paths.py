@@ -10,7 +10,7 @@ The argument is one of:
 A ZONE is ADDRESS:PORT:TOKEN:tunnel|other:SENDER:... to listen, and ADDRESS:PORT:TOKEN:SIZE:PEER:... to send. A PEER that ends with "%" may
 have the port closed. PACKETS is 0, except in a confirmation round, which repeats the worst and the best flows slowly with that many.
 
-A datagram begins like VXLAN without the VNI flag, so the tunnel's socket discards it. Raw sockets see it first. docs/internals/fabric.md
+A datagram begins like VXLAN without the VNI flag, so the tunnel's socket discards it. Raw sockets see it first. docs/internals/verdict.md
 explains the design, and _host/underlay/path_probes.py the output.
 """
 

@@ -48,7 +48,7 @@ healthy-commands-cut-off:
   playbook: analyse
   truth: {outcome: incomplete, causes: []}
 
-# From here on, each record holds one fault. The first round of `make random-faults` missed them, or did not name them.
+# From here on, each record holds one fault that `make random-faults` drew.
 
 drawn-filter-with-a-mac:
   about: idle. A flower filter on compute1 drops the tunnel packets from gw1, and also compares their source MAC address

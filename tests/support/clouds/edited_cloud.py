@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The recorded Neutron cloud, with changes that were written by hand in the terms of its API."""
+"""The recorded Neutron cloud, with changes in the terms of its API."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ class EditedCloud(Strict, frozen=True):
     The changes follow MidoNet's translators, but no agent ran on them. They are turned into ZooKeeper's nodes, which the real reader reads.
     """
 
-    cloud: str = "healthy"  # a recorded variant, or eucalyptus: a VPC as Eucalyptus 4.4 builds it, written by hand
+    cloud: str = "healthy"  # a recorded variant, or eucalyptus: a VPC as Eucalyptus 4.4 builds it, not recorded
     changes: list[Change] = []
     neutron: list[Change] | None = None  # if given, Neutron is queried too; its lists begin as MidoNet's changed copy
 

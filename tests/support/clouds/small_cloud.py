@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Small virtual topologies, built by hand. Names stand in for UUIDs.
+"""Small virtual topologies, built in code. Names stand in for UUIDs.
 
 The expected values in this folder come from the sources of MidoNet 5.6.0, whose classes each file names, and from the recorded cases.
 

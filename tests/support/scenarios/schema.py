@@ -31,7 +31,7 @@ Findings = list[str | list[str]]
 
 
 class Truth(Strict, frozen=True, kw_only=True):
-    """What a person says must come out. Only the outcome is required; a key that is left out asserts nothing."""
+    """What must come out. Only the outcome is required; a key that is left out asserts nothing."""
 
     outcome: DiagnosisOutcome
     exit_code: Literal[0, 2] | UnsetType = UNSET  # by default 2 for faults and incomplete, and otherwise 0

@@ -24,7 +24,7 @@ NOT_FOUND = "command not found: "
 # The reason of a host that returned nothing because it was not contacted.
 ALL_COMMANDS_EXCLUDED = "midonet_skip_evidence excludes all commands of the host"
 
-# The kinds of output. redaction/outputs.py has the filters of each, and docs/internals/redaction.md describes them.
+# The kinds of output. redaction/outputs.py has the filters of each, and docs/internals/architecture.md#redaction describes them.
 Redaction = Literal[
     "api",
     "bgp_sessions",

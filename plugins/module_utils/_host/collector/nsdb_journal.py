@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Turn the output of read_nsdb.py into the text that a record keeps (docs/internals/topology-code.md). Only used on the controller.
+"""Turn the output of read_nsdb.py into the text that a record keeps (docs/internals/architecture.md). Only used on the controller.
 
 The reader prints as it reads, so that it need not hold the topology. It compresses, because Ansible's SSH connection takes quadratic time
 for a long output. Each line of this journal is a zlib-compressed, base64-encoded block of entries of the form

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Redact a host's command output, with the filters for the kind of output that each command declares.
 
-The line count never changes. docs/internals/redaction.md describes the layers of filters.
+The line count never changes. docs/internals/architecture.md#redaction describes the layers of filters.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# Replace secrets with pseudonyms before they leave the host. Part of the collector's script; see docs/internals/redaction.md.
+# Replace secrets with pseudonyms before they leave the host. Part of the collector's script; see docs/internals/architecture.md#redaction.
 #
 # shellcheck disable=SC2086  # lists of words are split on purpose
 # shellcheck disable=SC2154  # variables come from other parts of the script

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The variables that a finished run sets on the hosts of its play (docs/reference/variables.md)."""
+"""The variables that a finished run sets on the hosts of its play (docs/reference/outputs.md#variables)."""
 
 from __future__ import annotations
 

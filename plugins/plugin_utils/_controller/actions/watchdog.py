@@ -19,7 +19,7 @@ POLL_S = 5.0
 # Longer than any wait that the planner does not announce, such as a query of Nova.
 BLOCKED_S = 120.0
 _MIN_WORK_S = 0.5  # of processor time within BLOCKED_S. A process that only polls uses less.
-# The processor time allowed between two messages. docs/decisions/0009-one-planner.md has the measurements.
+# The processor time allowed between two messages. docs/internals/architecture.md#design-decisions has the measurements.
 LOOP_S = 600.0
 _LOOP_S_PER_BYTE = 5 / 1_000_000  # of the record
 _COMPRESSION_RATIO = 10  # roughly, for evidence

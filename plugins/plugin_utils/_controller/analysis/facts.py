@@ -211,7 +211,7 @@ class Facts:
             unread=record.problems,
             vms=vms or [],
             timeline=self._try_build("the timeline", self._timeline) or [],
-            providers=self._try_build("finding the hosts of each function", lambda: providers(fleet_index())) or {},
+            providers=self._try_build("finding the hosts of each network service", lambda: providers(fleet_index())) or {},
             changes=self._try_build("listing the changes", self._changes) or [],
             groups=groups or [],
             unknown_hosts=None if self.errors else unknown_hosts,

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide whether the part of the topology around some hosts gives the same result for them as the whole (docs/internals/topology-code.md).
+"""Decide whether the part of the topology around some hosts gives the same result for them as the whole (docs/internals/architecture.md).
 
 The hosts in question are the manifest's `focus_hosts`. A run's other hosts only supply evidence.
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Show what is unusual on the hops of a loss that nothing explains (docs/internals/hops.md).
+"""Show what is unusual on the hops of a loss that nothing explains (docs/internals/verdict.md#hops).
 
 This needs no edge. Any finding counts that is about an interface of either end, and has the lost traffic in its `used_for`.
 """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """The keys of a check file: roles/<role>/checks/*.yml, or an operator's own.
 
-docs/reference/check-keys.md and docs/reference/cause-edges.md explain them with examples.
+docs/reference/check-keys.md and docs/reference/check-keys.md#cause-edges explain them with examples.
 """
 
 from __future__ import annotations
@@ -241,7 +241,7 @@ class FailsWhenAll(Strict, frozen=True):
 
 
 class Sample(Strict, frozen=True):
-    """The counts behind a rate, as expressions. `fails_when` is a fault only from a minimum count on (docs/internals/rates.md)."""
+    """The counts behind a rate, as expressions. `fails_when` is a fault only from a minimum count on (docs/internals/verdict.md#rates)."""
 
     lost: Text  # null if the rule does not apply to this subject
     minimum: Text

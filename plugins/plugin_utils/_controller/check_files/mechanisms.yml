@@ -1,6 +1,6 @@
 ---
 # Many faults do harm through the same few mechanisms. Each one lists its effects once, and a check refers to it with
-# `explains: [{through: [NAME], because: …}]`. The conditions here add to those of the check. See docs/reference/cause-edges.md.
+# `explains: [{through: [NAME], because: …}]`. The conditions here add to those of the check. See docs/reference/check-keys.md#cause-edges.
 
 # The host responds late or not at all.
 timeouts:
@@ -38,7 +38,7 @@ packet_loss:
     when: [{effect: period_s, in: [0]}]
   - checks: [underlay.watch.path]
     join: centre
-# It is on a hop of the traffic in its `used_for`, and so explains any loss of that traffic at either end (docs/internals/hops.md).
+# It is on a hop of the traffic in its `used_for`, and so explains any loss of that traffic at either end (docs/internals/verdict.md#hops).
 lost_on_hop:
   - checks: [underlay.neigh.peers]
     join: centre

@@ -3,6 +3,6 @@
 """Decide what a run's findings mean: which VMs are affected, which findings are suppressed, and the verdict.
 
 Start with build.py, which turns a DiagnosisInput (inputs.py) into a Diagnosis (record/diagnosis.py). The package `report` renders it.
-docs/internals/impact.md explains the rules in impact.py and suppression.py. cloud_functions.py decides which cloud functions
+docs/internals/verdict.md#impact explains the rules in impact.py and suppression.py. cloud_functions.py decides which cloud functions
 (tunnels, DHCP, metadata and so on) work, gaps.py lists why a run is incomplete, and verdict.py decides the overall result.
 """

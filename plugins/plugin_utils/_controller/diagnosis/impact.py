@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compute which cloud functions each failure breaks, and which VMs it affects (docs/internals/impact.md).
+"""Compute which cloud functions each failure breaks, and which VMs it affects (docs/internals/verdict.md#impact).
 
 The reported state of each function, affected.csv, the order of causes and the limits of suppression all come from Impact.losses().
 """

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Apply waivers and maintenance, as the last stage before the causes are named (docs/internals/impact.md).
+"""Apply waivers and maintenance, as the last stage before the causes are named (docs/internals/verdict.md#impact).
 
 There is one rule: a finding and its symptoms are suppressed only if the operator has accepted all of their impact.
 """

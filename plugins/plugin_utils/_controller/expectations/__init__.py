@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Expectations: connections that the operator says must work, or must not (docs/reference/expectations.md).
+"""Expectations: connections that the operator says must work, or must not (docs/reference/names.md#expectations).
 
 file           the format of the operator's file, and its validation
 ends           finds the VMs and addresses that the words under `from` and `to` stand for

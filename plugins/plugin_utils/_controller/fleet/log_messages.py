@@ -3,7 +3,7 @@
 """List the recent log messages of the services and the kernel, and rate how serious each one is.
 
 Every warning and error counts, known or not. The roles' log_messages.yml list the harmless ones and explain the known ones.
-docs/decisions/logs-explain.md gives the reasons.
+docs/internals/verdict.md#logs gives the reasons.
 """
 
 from __future__ import annotations

@@ -220,7 +220,7 @@ def _sees_all_projects(connection: Any) -> bool:
 def _fetch_vm(get: _Get, uuid: str) -> tuple[Mapping[str, Any] | None, str | None]:
     """Return Nova's server object, or None if Nova does not find the VM, and the response's Date header.
 
-    Each VM takes its own request, because Nova's list of servers can omit the `fault` field (see docs/behaviour.md).
+    Each VM takes its own request, because Nova's list of servers can omit the `fault` field (see docs/reference/pitfalls.md).
     """
     response = get(_path_of(uuid))
     # A 404 without Nova's fault in its body comes from a proxy or a wrong URL, and is an error like any other.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Decide what an interface's queueing disciplines (qdiscs) and tc filters do to the packets that must pass it.
 
-The functions yield what is known to drop the packets, and what only may. docs/behaviour.md has the behaviour that this rests on.
+The functions yield what is known to drop the packets, and what only may. tests/recorded/BEHAVIOUR.md has the behaviour that this rests on.
 """
 
 from __future__ import annotations

@@ -34,7 +34,7 @@ from .record import (
     plain_name,
 )
 
-# An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small (docs/tasks/use-a-record.md).
+# An archive may unpack to a multiple of its size, or to a fixed number of bytes if it is small (docs/tasks/records.md).
 _MAX_RATIO = 200
 _MEGABYTE = 1024 * 1024
 _ALWAYS_ALLOWED = 64 * _MEGABYTE

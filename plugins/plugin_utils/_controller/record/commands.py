@@ -48,7 +48,7 @@ class _Entry(Strict, frozen=True):
 
     id: _CommandId  # unique over all roles
     describes: _NonBlankText  # one sentence for people: what its output shows
-    redact: Redaction  # the kind of output, which decides how it is redacted (docs/internals/redaction.md)
+    redact: Redaction  # the kind of output, which decides how it is redacted (docs/internals/architecture.md#redaction)
     label: _NonBlankText = ""  # its name in a sentence, in the singular: "the kernel log"
     example: str = ""  # output of a healthy host, for simulated fleets and the parser tests
     command: _NonBlankText | _ByGeneration = ""  # run by /bin/sh with standard input from /dev/null, as the user that the task became

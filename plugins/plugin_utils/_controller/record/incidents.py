@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The incidents of one cloud, and the file that keeps them from run to run (docs/internals/incidents.md).
+"""The incidents of one cloud, and the file that keeps them from run to run (docs/internals/verdict.md#incidents).
 
 An incident is a cause over time. The file is incidents-<ID of the cloud>.json in the directory of records, and each run leaves a copy of it
 in its own record.

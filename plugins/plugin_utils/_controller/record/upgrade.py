@@ -205,7 +205,7 @@ def _stand_in(check: Mapping[str, Any], fact: str) -> dict[str, Any]:
         "subjects": "fleet",
         "subject": {"kind": "fleet"},
         "unknown_when": "True",
-        "message": f"this check came with the record and reads {fact}, which no longer exists: see docs/tasks/upgrade.md",
+        "message": f"this check came with the record and reads {fact}, which no longer exists: see docs/start/install.md#upgrade",
     }
 
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Load and save the incidents of the clouds that share a directory of records (docs/internals/incidents.md)."""
+"""Load and save the incidents of the clouds that share a directory of records (docs/internals/verdict.md#incidents)."""
 
 from __future__ import annotations
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Build the requests that read NSDB from ZooKeeper's data files, and track the servers whose files were not usable.
 
-See docs/internals/topology-code.md.
+See docs/internals/architecture.md.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Delete and compress old records (docs/tasks/keep-records.md). Errors are ignored, because the next run tries again."""
+"""Delete and compress old records (docs/tasks/records.md#retention). Errors are ignored, because the next run tries again."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The variable midonet_verdict, with which a user's own playbook acts on a run (docs/reference/variables.md)."""
+"""The variable midonet_verdict, with which a user's own playbook acts on a run (docs/reference/outputs.md#variables)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the features of a topology that are not simulated, and the VMs that use them (docs/reference/services.md).
+"""Find the features of a topology that are not simulated, and the VMs that use them (docs/reference/topology.md#services).
 
 A field of the model declares with PartOf that it belongs to a feature. Everything here follows from those marks.
 """

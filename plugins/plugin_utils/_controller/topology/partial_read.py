@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide whether a partly read topology gives the same result as the whole would (docs/internals/topology-code.md)."""
+"""Decide whether a partly read topology gives the same result as the whole would (docs/internals/architecture.md)."""
 
 from __future__ import annotations
 

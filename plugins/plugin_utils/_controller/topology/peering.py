@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check the two things that a router peering needs of the topology (docs/reference/services.md). The peering itself is not simulated.
+"""Check the two things that a router peering needs of the topology (docs/reference/topology.md). The peering itself is not simulated.
 
 The outer packets are routed like any others, so their way is simulated in both directions. The inner frames need the peering table.
 """

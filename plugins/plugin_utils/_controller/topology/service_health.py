@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Assess load balancers and VPNs from their state in NSDB (docs/reference/services.md).
+"""Assess load balancers and VPNs from their state in NSDB (docs/reference/topology.md#services).
 
 A fault, or a container without a host, is the operator's to mend. A service that is down or degraded may be its tenant's doing, and a
 large cloud always has some. An uneven load balancer loses nothing, but leaves a member unused on some hosts.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find what a hardware VTEP needs of the cloud: a flooding proxy, and its networks' hosts in its zone (docs/reference/services.md)."""
+"""Find what a hardware VTEP needs of the cloud: a flooding proxy, and its networks' hosts in its zone (docs/reference/topology.md)."""
 
 from __future__ import annotations
 

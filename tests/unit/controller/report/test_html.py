@@ -122,7 +122,7 @@ def test_markup_templates_and_control_characters_from_hosts_are_shown_as_text() 
 def test_a_check_s_id_leads_to_its_row_and_from_there_to_the_manual(broken_report: str) -> None:
     row = broken_report.partition('id="check-underlay.resource.disk"')[2].partition("</tr>")[0]
     assert 'href="#check-underlay.resource.disk"' in broken_report
-    assert "reference/checks.html#underlay.resource.disk" in row
+    assert "docs/reference/checks.md" in row
 
 
 def test_a_check_links_to_the_operator_s_copy_of_the_manual(monkeypatch) -> None:

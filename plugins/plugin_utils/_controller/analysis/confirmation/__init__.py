@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Confirm findings that may only result from chance, or from reading the hosts, NSDB and Neutron at different moments.
 
-Such a finding is unconfirmed until a confirmation round collects again (docs/internals/confirmation.md).
+Such a finding is unconfirmed until a confirmation round collects again (docs/internals/verdict.md#confirmation).
 
 Start with mechanism.py, the interface of everything that a round can decide, and then coordinator.py, which lists the mechanisms:
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Mark the checks that could have shown a broken function and lack their evidence, whatever the reason (docs/tasks/incomplete-run.md)."""
+"""Mark the checks that could have shown a broken function and lack their evidence, whatever the reason (docs/tasks/when-a-run-fails.md)."""
 
 from __future__ import annotations
 

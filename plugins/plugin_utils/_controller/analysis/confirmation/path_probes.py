@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Repeat the path probes that showed a loss, and doubt the paths that could not be probed (docs/internals/fabric.md)."""
+"""Repeat the path probes that showed a loss, and doubt the paths that could not be probed (docs/internals/verdict.md#path-probes)."""
 
 from __future__ import annotations
 

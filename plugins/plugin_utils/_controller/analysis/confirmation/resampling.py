@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Sample flows again where the traffic suggests packet loss but does not prove it (docs/internals/replies.md)."""
+"""Sample flows again where the traffic suggests packet loss but does not prove it (docs/internals/verdict.md#replies)."""
 
 from __future__ import annotations
 

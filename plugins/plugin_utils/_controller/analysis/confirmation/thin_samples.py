@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide whether a loss goes on, if its sample has too few lost packets to be a fault by itself (docs/internals/rates.md)."""
+"""Decide whether a loss goes on, if its sample has too few lost packets to be a fault by itself (docs/internals/verdict.md#rates)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Match sampled datapath flows with their replies, to show which connections work (docs/internals/replies.md)."""
+"""Match sampled datapath flows with their replies, to show which connections work (docs/internals/verdict.md#replies)."""
 
 from __future__ import annotations
 

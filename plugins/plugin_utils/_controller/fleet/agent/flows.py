@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Check each agent's datapath flows against the virtual topology (docs/internals/confirmation.md).
+"""Check each agent's datapath flows against the virtual topology (docs/internals/verdict.md#confirmation).
 
 Each sampled flow is replayed: its packet is run through the simulator. An agent whose flows disagree may have missed a topology change.
 """

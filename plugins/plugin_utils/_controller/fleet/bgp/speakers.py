@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Tell which daemon holds a session on a router that has Neutron's BGP speaker (docs/reference/services.md).
+"""Tell which daemon holds a session on a router that has Neutron's BGP speaker (docs/reference/topology.md#services).
 
 The speaker's daemon runs in a container on any host, and each uplink still gets a daemon of its own. Both speak from the uplink's address,
 so a peer has its session with only one of them, and the other is idle.

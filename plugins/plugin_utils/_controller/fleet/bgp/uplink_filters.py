@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the operator's own rule that leaves an uplink without any working connection (docs/internals/replies.md).
+"""Find the operator's own rule that leaves an uplink without any working connection (docs/internals/verdict.md#replies).
 
 The topology alone cannot tell such a rule from a blocklist, because it does not show whom the VMs talk to. The sampled flows do.
 """

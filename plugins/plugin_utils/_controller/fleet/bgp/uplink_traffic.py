@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate whether the traffic that leaves through each uplink gets replies, through any uplink (docs/internals/replies.md).
+"""Evaluate whether the traffic that leaves through each uplink gets replies, through any uplink (docs/internals/verdict.md#replies).
 
 Some connections always fail, so the conversations through one uplink (via_uplink) are compared with those through the other uplinks of the
 same router (via_others).

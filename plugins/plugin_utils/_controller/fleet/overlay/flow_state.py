@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Check that flow state reaches the hosts at which replies enter the overlay.
 
-Flow state is the connection tracking and NAT state that one agent sends to others. See docs/internals/replies.md.
+Flow state is the connection tracking and NAT state that one agent sends to others. See docs/internals/verdict.md#replies.
 """
 
 from __future__ import annotations

@@ -65,7 +65,7 @@ class TunnelPair(PairEntry, kw_only=True):
 
 
 FULL_MESH = 30  # up to this many hosts, every host probes all others
-# In a larger zone only one end of a path pings, and 20 pings would often miss a loss of 10% (docs/internals/rates.md).
+# In a larger zone only one end of a path pings, and 20 pings would often miss a loss of 10% (docs/internals/verdict.md#rates).
 ONE_WAY_PINGS = 60
 _OTHER_ZONE = "the pings went to a tunnel zone that the flows do not use"
 

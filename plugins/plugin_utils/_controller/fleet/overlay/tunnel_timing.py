@@ -3,7 +3,7 @@
 """Determine whether one host sent its tunnel packets while the other host was counting them.
 
 Each host samples its datapath counters twice. Two hosts never do so at the same instant, and a whole download can fit into the gap. Times
-are in seconds, by the controller's clock. See docs/decisions/idle-tunnels.md.
+are in seconds, by the controller's clock. See docs/internals/verdict.md#tunnels.
 """
 
 from __future__ import annotations

@@ -523,7 +523,7 @@ def _silence_proves_loss(receiver: Host, sent: Delta, received: _Received, timin
 
     There are two harmless explanations to rule out: the packets arrived outside the receiver's sampling period, or the flow that counted
     them expired before the second sample. The latter is possible if a flow total fell, or if the tunnel ports received more
-    than half of the sent volume without any flow accounting for it. See docs/decisions/idle-tunnels.md.
+    than half of the sent volume without any flow accounting for it. See docs/internals/verdict.md#tunnels.
     """
     was_counting = timing.covers_last_packet or timing.covers_steady_stream
     if receiver.tunnels_are_idle("rx_packets"):

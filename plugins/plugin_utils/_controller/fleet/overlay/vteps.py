@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Describe each hardware VTEP, and the hosts that exchange packets with it (docs/reference/services.md)."""
+"""Describe each hardware VTEP, and the hosts that exchange packets with it (docs/reference/topology.md#services)."""
 
 from __future__ import annotations
 

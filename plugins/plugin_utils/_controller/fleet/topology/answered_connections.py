@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find connections that were answered, although the simulation says that a problem blocks them (docs/internals/confirmation.md)."""
+"""Find connections that were answered, although the simulation says that a problem blocks them (docs/internals/verdict.md#confirmation)."""
 
 from __future__ import annotations
 

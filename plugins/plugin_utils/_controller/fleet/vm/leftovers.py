@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find leftover ports: no host runs their VM, and Nova does not mean to run it (docs/tasks/vm-unreachable.md#leftover-ports).
+"""Find leftover ports: no host runs their VM, and Nova does not mean to run it (docs/reference/vm-states.md#leftover-ports).
 
 The facts about taps, bindings and VMs leave these ports out, because nobody has lost a connection through them.
 """

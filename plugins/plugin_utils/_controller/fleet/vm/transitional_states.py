@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Find the VMs that are starting, stopping or moving, whose taps and bindings need not agree yet (docs/internals/confirmation.md).
+"""Find the VMs that are starting, stopping or moving, whose taps and bindings need not agree yet (docs/internals/verdict.md#confirmation).
 
 The facts about bindings leave out what such a state explains, so that no check suggests a fix that would interfere with Nova.
 """

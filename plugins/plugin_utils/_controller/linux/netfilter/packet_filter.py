@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate a host's firewall for a packet, or for a whole connection (docs/internals/firewall.md).
+"""Evaluate a host's firewall for a packet, or for a whole connection (docs/internals/verdict.md#the-firewall-model).
 
 The verdict is only certain if it is the same however the undecidable matches go.
 """

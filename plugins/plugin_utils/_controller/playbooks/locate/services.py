@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate the VPNs that a VM uses, and the load balancers that it serves (docs/reference/services.md)."""
+"""Evaluate the VPNs that a VM uses, and the load balancers that it serves (docs/reference/topology.md#services)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide which hosts fail when a role guards a task in the user's own playbook (docs/tasks/rolling-restart.md).
+"""Decide which hosts fail when a role guards a task in the user's own playbook (docs/tasks/maintenance.md).
 
 The planner sums up its run in a GuardInput. The `verdict` task then applies each host's own Policy to it.
 """

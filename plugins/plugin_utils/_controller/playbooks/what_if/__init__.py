@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The playbook what_if: what would be lost if some hosts or services went down (docs/operate/maintenance.md).
+"""The playbook what_if: what would be lost if some hosts or services went down (docs/tasks/maintenance.md).
 
 - outage: what the operator assumes to be down.
 - duties, exits: what hosts do for VMs elsewhere, and which other hosts can take over.

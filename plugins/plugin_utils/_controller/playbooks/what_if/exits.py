@@ -57,8 +57,8 @@ class Exits:
         """Yield the way out of an edge router or an external network, and the routes that only some of its gateways have."""
         states = self._states(ports)
         in_use = [host for host, state in states.items() if state is not False]
-        has_bgp = all(any(is_peer_of(port, peer) for peer in self._topology.bgp_peers.known) for port in ports)
-        routes = [route for route in self._routes_through(device, ports) if route.gateway]
+        has_bgp = all(map(self._has_peer, ports))
+        routes = self._routes_through(device, ports)
         # Without BGP, nothing in the cloud tells the upstream router to avoid a dead gateway.
         working = {host for host in in_use if has_bgp and states[host] and self._fitness.get(host, True)}
         possible = {host for host in in_use if self._fitness.get(host) is not False}
@@ -83,6 +83,9 @@ class Exits:
         for (hosts, sure, able), prefixes in self._other_routes(routes).items():
             if not any(map(sure.issuperset, defaults)):
                 yield duty(f"the route of {name} to {names.listing(prefixes)}", hosts, sure, able, is_partial=True)
+
+    def _has_peer(self, uplink: Port) -> bool:
+        return any(is_peer_of(uplink, peer) for peer in self._topology.bgp_peers.known)
 
     def _other_routes(self, routes: Sequence[Route]) -> dict[tuple[frozenset[str], ...], list[str]]:
         """Group the specific routes' destinations by their hosts, those that have another way there, and those that may have."""
@@ -135,9 +138,12 @@ class Exits:
         return outside_run | gateway_states(self._fleet, ports)
 
     def _routes_through(self, device: str, ports: Iterable[Port]) -> list[Route]:
+        """Return the routes that lead to a next hop behind one of these ports."""
         usable = {port.id for port in ports if port.is_active}
         routes = self._topology.routers[device].routes.all() if device in self._topology.routers else ()
-        return [route for route in routes if route.type == "normal" and route.port_id in usable and is_ipv4(route.destination)]
+        return [
+            route for route in routes if route.type == "normal" and route.gateway and route.port_id in usable and is_ipv4(route.destination)
+        ]
 
     def _hosts_of(self, routes: Iterable[Route]) -> frozenset[str]:
         return frozenset(host_name(self._fleet, self._topology.port(route.port_id).host_id) for route in routes)

@@ -20,6 +20,9 @@ from .prediction import Prediction
 type ExpectationState = Literal["broken", "unknown", "own_vms"]
 
 
+_NOT_FOR_CONNECTIONS = ("changes", "metadata")
+
+
 class ExpectationEntry(TypedDict):
     """An expectation that would not hold. With "own_vms", only the connections of VMs on the named hosts break it."""
 
@@ -80,13 +83,16 @@ def _required(expectation: Expectation, sources: End, destinations: End) -> Requ
     return Required(expectation.name, sources.port_ids | destinations.port_ids, beyond, has_address, has_external)
 
 
+def _ports_of(effect: Effect) -> Iterator[str]:
+    return (vm.port for function, vms in effect.users.items() if function not in _NOT_FOR_CONNECTIONS for vm in vms)
+
+
 def _state_under(effect: Effect, required: Required) -> ExpectationState | None:
     """Return what one effect does to an expectation, or None if it is unaffected."""
-    ports = {function: {vm.port for vm in vms} for function, vms in effect.users.items() if function not in ("changes", "metadata")}
-    is_cut_off = "dhcp" in ports or "tunnels" in ports  # only an agent's failure takes these
+    is_cut_off = "tunnels" in effect.users or "dhcp" in effect.users  # only an agent's failure takes these
     concerned = required.ports if is_cut_off or effect.is_partial else required.beyond
-    if not any(concerned & users for users in ports.values()):
-        may_lose_address = is_cut_off or (required.has_external and "outside" in ports)
+    if concerned.isdisjoint(_ports_of(effect)):
+        may_lose_address = is_cut_off or (required.has_external and "outside" in effect.users)
         return "unknown" if required.has_address and may_lose_address else None
     if effect.state == "broken" and not effect.is_partial:
         return "broken"

@@ -112,13 +112,16 @@ class _Predictor:
         voter_count = max(count_voters(fleet, fleet.in_group("zookeeper")), 1)
         has_quorum = quorum.has_quorum(ballots_of(fleet, voters, voter_count))
         if not has_quorum and self._failed["zookeeper"].intersection(group.members):
-            functions = [function for function in FUNCTIONS if function in self._impact.providers and self._impact.is_offered(function)]
-            users = self._users(functions, self._impact.running_vms)
+            users = self._users([function for function in FUNCTIONS if function in self._impact.providers], self._impact.running_vms)
             if has_quorum is None:
                 unsure = hosts(host for host in group.members if host not in voters) or "the voters outside the run"
                 return Effect("unknown", f"ZooKeeper's quorum depends on {unsure}, whose state is unknown or faulty", users)
             return Effect("broken", "ZooKeeper loses its quorum, so every agent and API server stops", users)
-        leaders = [host for host in self._failed["zookeeper"] & states.keys() if fleet.by_name[host].zookeeper["mode"] == "leader"]
+        return self._election()
+
+    def _election(self) -> Effect | None:
+        servers = self._cloud.fleet.in_group("zookeeper")
+        leaders = [host.name for host in servers if host.name in self._failed["zookeeper"] and host.zookeeper["mode"] == "leader"]
         text = f"ZooKeeper elects a new leader in place of {hosts(leaders)}, and connections may pause for some seconds"
         return Effect("interrupted", text, {"connections": []}) if leaders else None
 

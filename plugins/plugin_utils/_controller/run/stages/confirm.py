@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate the checks, and collect again where a finding needs confirmation (docs/internals/confirmation.md)."""
+"""Evaluate the checks, and collect again where a finding needs confirmation (docs/internals/verdict.md#confirmation)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Probe many paths through a routed underlay, after the pings have shown which hosts need it most (docs/internals/fabric.md)."""
+"""Probe many paths through a routed underlay, after the pings have shown which hosts need it most (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

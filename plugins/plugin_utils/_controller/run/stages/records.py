@@ -203,7 +203,7 @@ def open_unchanged(run: RunState) -> None:
 
 def _keep_reports(run: RunState, record: Record) -> None:
     if keep_original_reports(record):
-        run.note(f"the record's first reports are kept as {original_name('*')}")
+        run.note(f"the original reports are kept as {original_name('*')}")
 
 
 def reopen(run: RunState) -> None:

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Look at the BGP daemon of Neutron's speaker on a compute host, which only the topology reveals (docs/reference/services.md)."""
+"""Look at the BGP daemon of Neutron's speaker on a compute host, which only the topology reveals (docs/reference/topology.md#services)."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 """Build the requests to MidoNet's API and to Neutron for repairs that take more than a plain command.
 
 Nothing is sent from here, and the text of a fix only names its repair. The repair playbook diagnoses the cloud again, and sends the
-requests if that repair is still offered. docs/behaviour.md has the results against real servers.
+requests if that repair is still offered. tests/recorded/neutron-fixes/RESULTS.md has the results against real servers.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 """Verify intents: the connections that should work according to the cloud's configuration. Start at problems().
 
 A violated intent shows that traffic is broken, and the audit's differences from Neutron explain why. See docs/reference/topology.md, and
-docs/internals/topology-code.md for the terms.
+docs/internals/architecture.md for the terms.
 
 allowed_traffic      the traffic that security groups allow, as sets of connections
 neutron_intents      the intents that follow from Neutron's objects

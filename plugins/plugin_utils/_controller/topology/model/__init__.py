@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The virtual topology as typed, linked objects. Start at topology.Topology, and see docs/internals/topology-code.md.
+"""The virtual topology as typed, linked objects. Start at topology.Topology, and see docs/internals/architecture.md.
 
 The sources package fills the model, and other code reads it.
 

@@ -207,7 +207,7 @@ class PacketContext(Struct):
         """Drop the packet if the agent cannot load the bridge or router with this UUID.
 
         Loading a device requires all its ports, chains and groups (case chain-deleted/2). However, an agent that has already loaded the
-        device does not notice a deleted chain (seen with a real agent; docs/behaviour.md), so both cases are simulated.
+        device does not notice a deleted chain (seen with a real agent; tests/recorded/BEHAVIOUR.md), so both cases are simulated.
 
         Raises:
             Stop: A chain or group is missing, and this run assumes that the agent started after the deletion.

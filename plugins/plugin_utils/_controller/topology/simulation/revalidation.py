@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Compare datapath flows with a simulation of their first packet (docs/internals/confirmation.md).
+"""Compare datapath flows with a simulation of their first packet (docs/internals/verdict.md#confirmation).
 
 An agent's decisions also depend on state that cannot be read: tracked connections, NAT bindings, its ARP cache and random choices. A flow
 therefore disagrees with the topology only if no such state can explain it.
@@ -23,7 +23,7 @@ from .simulator import simulate
 Agreement = Literal["agrees", "disagrees", "undecided"]
 
 _FIRST_CLIENT_PORT = 32768  # the start of Linux's ephemeral ports; other systems start higher
-# Agents go on delivering to a disabled port (docs/behaviour.md), and to a pool member that a client sticks to.
+# Agents go on delivering to a disabled port (tests/recorded/BEHAVIOUR.md), and to a pool member that a client sticks to.
 _UNCERTAIN_DROPS = (DropReason.PORT_DOWN, DropReason.NO_POOL_MEMBER)
 
 

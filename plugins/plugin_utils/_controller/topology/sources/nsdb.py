@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Build the topology and its history from a ZooKeeper snapshot (docs/internals/topology-code.md)."""
+"""Build the topology and its history from a ZooKeeper snapshot (docs/internals/architecture.md)."""
 
 from __future__ import annotations
 

@@ -7,7 +7,7 @@
         passing = reach.connections(Disposition.ANSWERED)
 
 This is symbolic execution, with sets of connections stored as binary decision diagrams. It is a second implementation of the behaviour that
-the simulation package models for one packet, and the tests compare the two. Read "The words of the code" in docs/internals/topology-code.md
+the simulation package models for one packet, and the tests compare the two. Read "The topology model" in docs/internals/architecture.md
 first, and then engine.py.
 
 Modules:

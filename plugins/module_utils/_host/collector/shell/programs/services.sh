@@ -2,7 +2,7 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 #
-# Find a service's process, and decide how far to trust it (docs/start/containers.md). On a host without containers, nothing here forks.
+# Find a service's process, and decide how far to trust it (docs/start/hosts.md#services-in-containers). On a host without containers, nothing here forks.
 #
 # shellcheck disable=SC2034  # some variables are read by other parts of the script, or only fill a position
 # shellcheck disable=SC2086  # lists of words are split on purpose

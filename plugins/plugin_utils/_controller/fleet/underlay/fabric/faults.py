@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Name the parts of a fabric whose flows lose packets significantly more often than the flows that avoid them (docs/internals/fabric.md).
+"""Name the parts of a fabric whose flows lose packets significantly more often than the flows that avoid them (docs/internals/verdict.md).
 
 The part that best separates the lossy flows from the clean ones is a fault, and the flows that avoid it are then compared again.
 """

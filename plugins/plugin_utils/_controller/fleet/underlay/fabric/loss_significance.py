@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Decide from a slow repetition, and from other packets, whether the VMs lose what the path probes lose (docs/internals/fabric.md)."""
+"""Decide from a slow repetition, and from other packets, whether the VMs lose what the path probes lose (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Describe the faults of the path probes: the part in words, the hosts behind it, and the VMs on both sides (docs/internals/fabric.md)."""
+"""Describe the faults of the path probes: the part in words, the hosts behind it, and the VMs on both sides (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

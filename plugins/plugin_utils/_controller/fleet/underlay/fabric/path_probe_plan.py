@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Choose the hosts that send path probes to each other: a few of each rack, and those that have lost pings (docs/internals/fabric.md)."""
+"""Choose the hosts that send path probes to each other: a few of each rack, and those that have lost pings (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Evaluate the path probes: what each pair of hosts loses, which faults explain it, and what was left out (docs/internals/fabric.md)."""
+"""Evaluate the path probes: what each pair of hosts loses, which faults explain it, and what was left out (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

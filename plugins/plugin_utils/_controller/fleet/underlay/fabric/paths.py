@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""The flows of the path probes, and the switches that their traces show (docs/internals/fabric.md).
+"""The flows of the path probes, and the switches that their traces show (docs/internals/verdict.md#path-probes).
 
 A trace shows addresses. A switch may reply from one address, or from another on each link, so they are first resolved to devices.
 """

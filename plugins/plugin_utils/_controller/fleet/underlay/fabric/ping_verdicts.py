@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Weigh lost pings against what other packets show, because routers often limit or filter ICMP (docs/internals/fabric.md)."""
+"""Weigh lost pings against what other packets show, because routers often limit or filter ICMP (docs/internals/verdict.md#path-probes)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Read the flows of one zone's path probes, and set aside the pairs of hosts whose silence shows no loss (docs/internals/fabric.md)."""
+"""Read the flows of one zone's path probes, and set aside the pairs of hosts whose silence shows no loss (docs/internals/verdict.md)."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""List the interfaces that the cloud's packets pass inside each host (docs/internals/hops.md).
+"""List the interfaces that the cloud's packets pass inside each host (docs/internals/verdict.md#hops).
 
 A VM's packet passes its tap, the tunnel port and the underlay's interface, or an uplink or trunk. A metadata request passes the interface
 `metadata`, and the agent's own connections pass the interfaces of its routes.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Ask the same questions of every interface on the packets' way through a host (docs/internals/hops.md). This needs no traffic."""
+"""Ask the same questions of every interface on the packets' way through a host (docs/internals/verdict.md#hops). This needs no traffic."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""List the settings of each host that may drop the cloud's packets, but cannot be interpreted (docs/internals/hops.md)."""
+"""List the settings of each host that may drop the cloud's packets, but cannot be interpreted (docs/internals/verdict.md#hops)."""
 
 from __future__ import annotations
 

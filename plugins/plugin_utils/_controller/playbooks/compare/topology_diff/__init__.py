@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
 """Find the connections that differ between two snapshots of the topology, and the edit that caused each difference.
 
-Start with changes(earlier, later), which may raise NotComputed. docs/internals/topology-code.md describes its coverage and terms. A
+Start with changes(earlier, later), which may raise NotComputed. docs/internals/architecture.md describes its coverage and terms. A
 "labelled" set of connections also records who receives each connection: a port, a router or the outside.
 
 - changed_objects, bound: find the objects that differ, and the connections that can meet them.

@@ -1,6 +1,6 @@
 # Copyright (c) the MidoNet diagnostics authors
 # GNU General Public License v3.0+ (see LICENSE or https://www.gnu.org/licenses/gpl-3.0.txt)
-"""Bound the connections that the differences between two snapshots can affect (docs/internals/topology-code.md).
+"""Bound the connections that the differences between two snapshots can affect (docs/internals/architecture.md).
 
 Edge routers and external networks are the *transit* of the cloud. Without them it falls apart into *islands*, usually one for each tenant.
 A connection has the same result in both snapshots unless its request or its reply meets a difference. To meet one on an island, it must
