@@ -48,10 +48,7 @@ FIXES: dict[AccessProblem, str] = {
     ),
     "login": "give a valid user with -u, and its key with --private-key or its password with -k",
     "become": "give the right password with -K, and check that the user may run any command as root there",
-    "sudo_rs": (
-        "allow the user NOPASSWD in sudoers, or set ansible_become_exe to the classic sudo and add -K; "
-        "ansible-core 2.21 does not recognise the prompt of sudo-rs"
-    ),
+    "sudo_rs": "add -K, or allow the user NOPASSWD in sudoers; if the password is not taken, set ansible_become_exe to the classic sudo",
     "become_timeout": (
         "run again with -T 60 -e midonet_host_deadline=120; if it still times out, log in by hand and see what sudo waits for"
     ),
