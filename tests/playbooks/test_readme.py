@@ -79,7 +79,7 @@ def test_the_example_of_trace_gives_the_reason_once_in_24_lines(ansible: Ansible
 def test_the_example_of_what_if_tells_the_gateways_own_vms_from_the_others(in_process: InProcess) -> None:
     ended = run(in_process, example_of("what_if"))
     assert ended.code == EXIT_FAILED, ended.output
-    assert "external connectivity would be lost; 3 VMs on other hosts affected" in ended.text
+    assert "external connectivity would be lost; this affects 3 other VMs" in ended.text
     assert "their VMs 3" in ended.text
 
 

@@ -195,7 +195,9 @@ def test_a_load_balancer_with_members_on_the_host_is_named(in_process: InProcess
         ("gw3", 'did you mean "gw'),
         ("rack=a", "no host has the label rack=a"),
         ("nova@gw1", "the services are agent, bgp, zookeeper, cassandra and api"),
-        ("zookeeper@gw1", "gw1 has no host of the group zookeeper"),
+        ("zookeeper@gw1", "only hosts of the group zookeeper have the service zookeeper"),
+        ("gateway,!gw1", "one of Ansible's operators"),
+        ("gw[1:2]", "one of Ansible's operators"),
         (" ", "midonet_down is empty"),
     ],
 )
@@ -246,3 +248,22 @@ def test_losing_cassandra_degrades_old_agents_and_costs_no_connection(in_process
     assert (ended.code, in_process.result["outcome"]) == (EXIT_OK, "degraded")
     assert "may not survive a migration" in ended.text
     assert ask(in_process, "2015.06-healthy", "cassandra@nsdb1", fail_on="warn").code == EXIT_FAILED
+
+
+def test_vms_without_a_tunnel_to_the_last_gateway_lose_the_outside(in_process: InProcess) -> None:
+    assert "the tunnel from compute1 to gw2 is broken" in ask(in_process, "ha-tunnel-to-one-gateway", "gw1").text
+    assert (in_process.result["outcome"], other_vms(in_process)) == ("faults", {"app1", "shop1", "web1"})
+
+
+@pytest.mark.parametrize("gateway", ["gw1", "gw2"])
+def test_a_broken_tunnel_between_two_gateways_goes_with_either(in_process: InProcess, gateway: str) -> None:
+    ask(in_process, "ha-tunnel-between-gateways", gateway)
+    assert (in_process.result["outcome"] != "faults", other_vms(in_process)) == (True, set())
+
+
+def test_a_gateway_that_announces_nothing_cannot_take_over(in_process: InProcess) -> None:
+    edit = edits.replaced("gw2", "bgp.routes", r"(?m)^.*203\.0\.113\.0.*\n", "")
+    record = records.record_with(in_process.path, [edit], name="ha-healthy")
+    assert "gw2 is not relied on: " in ask(in_process, record.path, "gw1").text
+    assert in_process.result["outcome"] == "faults"
+    assert ask(in_process, record.path, "gw2").code == EXIT_OK

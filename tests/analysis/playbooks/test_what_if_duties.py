@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.what_if.cloud import cloud_of
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.what_if.outage import parse_outage
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.playbooks.what_if.prediction import predict
-from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Route
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Route, Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 from msgspec.structs import replace
 
@@ -218,3 +218,15 @@ def test_a_host_that_others_route_through_is_not_known_to_be_dispensable(cloud) 
     ha = cloud("ha-healthy")
     ha.hosts["compute1"].routes[0]["gateway"] = "192.0.2.22"
     assert (ha.state("routing for compute1", "gw2"), ha.state("routing for compute1", "agent@gw2")) == ("unknown", None)
+
+
+def test_an_agent_without_vms_costs_only_its_duties(cloud) -> None:
+    ha = cloud("ha-healthy")
+    ha.hosts["gw2"].agent_config["zookeeper_servers"] = [f"{ZK1}:2181"]
+    assert [state for state, _text, _vms in ha.effects(ZK1)] == ["degraded", "interrupted"]
+
+
+def test_unread_containers_leave_only_the_agents_in_doubt(cloud) -> None:
+    ha = cloud("ha-healthy")
+    ha.topology.containers = Topology().containers
+    assert (ha.state("service containers", "compute1"), ha.state("service containers", ZK1)) == ("unknown", None)

@@ -3,7 +3,8 @@
 """The playbook what_if: what would be lost if some hosts or services went down (docs/tasks/maintenance.md).
 
 - outage: what the operator assumes to be down.
-- duties, exits: what hosts do for VMs elsewhere, and which other hosts can take over.
+- duty, exits, placement: what hosts do for VMs elsewhere, and which other hosts can take over.
+- fitness: the hosts and paths that are broken already.
 - cloud: those duties, with the servers and their clients as they are in the record.
 - prediction: the effects of one outage. It simulates no packet, so the list of all hosts is as quick as one question.
 - expectations: those that the effects break.

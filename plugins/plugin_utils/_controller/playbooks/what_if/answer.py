@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from typing import TypedDict
 
@@ -13,7 +13,7 @@ from ...grouping import group_by
 from ...model import FUNCTIONS, Function, Vm
 from ...record.diagnosis import AffectedVm, ImpactEntry, NotChecked
 from ...texts import sentence
-from ...texts.plain import hosts, listed, natural, natural_order
+from ...texts.plain import hosts, listed, natural, natural_order, shorten
 from ...texts.terms import FUNCTION_NAMES
 from ...topology import service_health
 from ...topology.model import NotSimulated
@@ -25,6 +25,8 @@ from .outage import Outage
 from .prediction import OUTCOMES, Outcome, Prediction
 
 FORMAT = 1
+_MAX_REASONS = 4
+_MAX_REASON_WIDTH = 160
 STATE_NAMES: dict[str, str] = {"broken": "lost", "degraded": "degraded", "unknown": "not known", "interrupted": "interrupted"}
 EXPECTATION_NAMES: dict[str, str] = {"broken": "breaks", "unknown": "may break", "own_vms": "breaks only for the VMs that are down"}
 
@@ -110,7 +112,7 @@ def cost_of(outage: OutageEntry) -> str:
     parts = [f"{names} would be {STATE_NAMES[state]}" for state in ("broken", "degraded") if (names := functions_in(outage, state))]
     if outage["outcome"] == "incomplete":
         return STATE_NAMES["unknown"]
-    return "; ".join(parts) or "a service would be lost"
+    return "; ".join(parts) or ("a service would be lost" if outage["outcome"] == "faults" else "an agent would stop")
 
 
 def summary_of_outage(outage: OutageEntry, gaps: Sequence[NotChecked]) -> str:
@@ -118,7 +120,7 @@ def summary_of_outage(outage: OutageEntry, gaps: Sequence[NotChecked]) -> str:
     name, own = outage["name"], outage["own_vm_count"]
     if outage["outcome"] == "faults":
         others = outage["impact"]["vm_count"]
-        return sentence(t"without {name}: {cost_of(outage)}; {others:VM} on other hosts affected", t"without {name}: {cost_of(outage)}")
+        return sentence(t"without {name}: {cost_of(outage)}; this affects {others:other VM}", t"without {name}: {cost_of(outage)}")
     if reasons := [*(gap["text"] for gap in gaps), *(effect["text"] for effect in outage["effects"] if effect["state"] == "unknown")]:
         return f"without {name}: not known, because {reasons[0]}"
     if outage["outcome"] == "degraded":
@@ -144,15 +146,29 @@ def summary_of_list(outages: Sequence[OutageEntry], gaps: Sequence[NotChecked]) 
 def notes_on_cloud(cloud: Cloud, asked: Outage | None) -> Iterator[str]:
     """Yield what the prediction counts as broken already, and what it takes on trust."""
     groups = cloud.impact.redundancy_groups
-    unfit = {host for group in groups for host in group.members if host in cloud.unfit(group.kind) or host not in group.serving}
-    if unfit:
-        yield f"not relied on, because of a fault, maintenance or missing data: {hosts(unfit, 12)}"
+    yield from _notes_on_unfit(cloud, asked.hosts if asked else ())
     gateways = {host for group in groups if group.kind == "gateway" for host in group.serving}
-    unseen = set(cloud.unseen_gateways).difference(asked.hosts if asked else ())
+    unseen = cloud.fitness.unseen_gateways.difference(asked.hosts if asked else ())
     if unseen and len(gateways) > 1 and (asked is None or asked.hosts & gateways):
         yield f"no traffic was seen through {hosts(unseen)}; the playbook connectivity can test that the upstream routers use each gateway"
     if cloud.impact.failures:
         yield "the cloud has faults already, which troubleshoot names; this shows only what the outage adds"
+
+
+def _notes_on_unfit(cloud: Cloud, named: Collection[str]) -> Iterator[str]:
+    groups = cloud.impact.redundancy_groups
+    unfit = {host for group in groups for host in group.members if host in cloud.unfit(group.kind) or host not in group.serving}
+    others = natural_order(unfit.difference(named))
+    for host in others[:_MAX_REASONS]:
+        yield f"{host} is not relied on: {_why_unfit(cloud, host)}"
+    if others[_MAX_REASONS:]:
+        yield f"also not relied on: {hosts(others[_MAX_REASONS:])}"
+
+
+def _why_unfit(cloud: Cloud, host: str) -> str:
+    own = (failure.message for failure in cloud.impact.failures if failure.subject.host == host)
+    reason = cloud.fitness.reasons.get(host) if cloud.fitness.hosts.get(host) is False else None
+    return shorten(reason or next(own, "") or cloud.fitness.reasons.get(host) or "it is not known to be serving", _MAX_REASON_WIDTH)
 
 
 def balancers_behind(cloud: Cloud, vms: Sequence[Vm]) -> list[str]:

@@ -10,22 +10,19 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from ...analysis.analysis import Analysis
-from ...analysis.check_config import CheckConfig
 from ...analysis.findings import FindingIndex, build_suppression
 from ...analysis.scope import scope_of
-from ...diagnosis.entries import finding_key
-from ...diagnosis.impact import FORWARDING_FUNCTIONS, Impact
+from ...diagnosis.impact import Impact
 from ...fleet.hosts import Host
 from ...fleet.index import Fleet
-from ...fleet.zookeeper.ensemble import build_ensemble_states
-from ...model import SUSPECTED, Finding, RedundancyGroup
+from ...fleet.zookeeper.ensemble import build_ensemble, build_ensemble_states
+from ...model import RedundancyGroup
 from ...network.ip import MalformedAddress, host_of
-from ...record.commands import with_labels
 from ...record.diagnosis import NotChecked
 from ...record.manifest import Run
-from ...texts import sentence
 from ...topology.model import NotSimulated
 from .duty import Duty, host_name
+from .fitness import Fitness, fitness_of
 from .placement import Placement
 
 _SERVERS = ("zookeeper", "cassandra", "api")
@@ -50,8 +47,6 @@ class Cloud(Struct, frozen=True):
     Attributes:
         serves: For "zookeeper", "cassandra" and "api", whether each server can be relied on; None if that is not known.
         clients: For "agent" and "api", the list of each host on which that service may be running.
-        fitness: False for each host that forwards badly or is in maintenance, and None for each that may forward badly.
-        unseen_gateways: Those that seem to work, but were not seen carrying traffic.
         gaps: The reasons why no outage can be called safe.
     """
 
@@ -59,14 +54,13 @@ class Cloud(Struct, frozen=True):
     impact: Impact
     serves: Mapping[str, Mapping[str, bool | None]]
     clients: Mapping[str, Mapping[str, ServerList]]
-    fitness: Mapping[str, bool | None]
-    unseen_gateways: Collection[str]
+    fitness: Fitness
     duties: Sequence[Duty]
     gaps: Sequence[NotChecked]
 
     def unfit(self, kind: str) -> set[str]:
         """Return the servers or gateways that are not known to be able to take over."""
-        return {host for host, state in self.serves.get(kind, self.fitness).items() if not state}
+        return {host for host, state in self.serves.get(kind, self.fitness.hosts).items() if not state}
 
     def group(self, kind: str) -> RedundancyGroup:
         """Return the redundancy group of a kind of server, which is empty if the run has none."""
@@ -82,57 +76,37 @@ def cloud_of(analysis: Analysis) -> Cloud:
     impact = replace(build_suppression(findings, results, record, config).impact, failures=failures)
     fleet = analysis.facts.build_fleet_index()
     in_maintenance = set(filter(config.is_in_maintenance, fleet.by_name))
-    unseen = _unseen_gateways(impact, results)
-    fitness = _fitness(impact, results, config, unseen) | dict.fromkeys(in_maintenance, False)
+    fitness = fitness_of(impact, results, config, in_maintenance)
     gaps = list(_gaps(record.run, fleet, [*findings.overview.crashes, *results.tool_errors]))
     duties: list[Duty] = []
-    for kind, build in Placement(fleet, impact, fitness).builders().items() if fleet.topology.ports.was_read else ():
+    for kind, build in Placement(fleet, impact, fitness.hosts).builders().items() if fleet.topology.ports.was_read else ():
         try:
             duties += build()
         except (NotSimulated, MalformedAddress) as error:
-            gaps.append(NotChecked(text=f"{kind} cannot be placed: {error}", hosts=[], fix=_RUN_AGAIN))
+            agents = [host.name for host in fleet.agents]
+            duties.append(Duty(name="the agent", users={}, hosts=agents, doubt=f"it is not known where {kind} are, because {error}"))
     serves = {kind: _server_states(fleet, impact, kind) for kind in _SERVERS}
     for states in serves.values():
         states.update(dict.fromkeys(in_maintenance.intersection(states), False))
-    return Cloud(fleet, impact, serves, _clients(fleet), fitness, unseen, duties, gaps)
-
-
-def _unseen_gateways(impact: Impact, results: FindingIndex) -> set[str]:
-    """Return the serving gateways on which no connection was seen to get a reply."""
-    observing = (check for check, shows in impact.details.having("shows").items() if "outside" in shows)
-    return _serving_gateways(impact).difference(*map(results.hosts_that_passed, observing))
-
-
-def _serving_gateways(impact: Impact) -> set[str]:
-    return {host for group in impact.redundancy_groups if group.kind == "gateway" for host in group.serving}
-
-
-def _fitness(impact: Impact, results: FindingIndex, config: CheckConfig, unseen: set[str]) -> dict[str, bool | None]:
-    """Return False for each host that is known to forward badly or not at all, and None for each of which that is in doubt."""
-    covered = set(map(finding_key, results.covered_unknowns(config)))
-
-    def leaves_in_doubt(finding: Finding) -> bool:
-        details = impact.details[finding.check]
-        at_stake = {*details.needed_for, *(details.broken_functions if finding.state in SUSPECTED else ())}
-        return finding.status in ("unknown", "error") and bool(at_stake & FORWARDING_FUNCTIONS) and finding_key(finding) not in covered
-
-    in_doubt = {finding.subject.host for finding in results.findings if not finding.subject.peer and leaves_in_doubt(finding)}
-    if unseen != _serving_gateways(impact):  # the upstream routers may be refusing the announcements of the idle ones
-        in_doubt |= unseen
-    failing = set[str]().union(*(impact.failing_hosts[function] for function in FORWARDING_FUNCTIONS))
-    return {**dict.fromkeys(in_doubt), **dict.fromkeys(failing, False)}
+    return Cloud(fleet, impact, serves, _clients(fleet), fitness, duties, gaps)
 
 
 def _server_states(fleet: Fleet, impact: Impact, kind: str) -> dict[str, bool | None]:
     """Return whether each server of a kind can be relied on. One that serves despite a fault of its service or its network may not."""
-    states: dict[str, bool | None] = {}
-    if kind == "zookeeper":  # its redundancy group has only the voters
-        states = {state.host: state.serving for state in build_ensemble_states(fleet)[0]}
+    states, standalone = _zookeeper_states(fleet) if kind == "zookeeper" else ({}, set())
     for group in (group for group in impact.redundancy_groups if group.kind == kind):
         states |= dict.fromkeys(group.members) | dict.fromkeys(group.serving, True) | dict.fromkeys(group.down, False)
     faults = (failure.subject for failure in impact.failures if failure.check.startswith((f"{kind}.", "underlay.")))
     faulty = {subject.host for subject in faults if not subject.peer or states.get(subject.peer)}
-    return {host: None if state and host in faulty else state for host, state in states.items()}
+    return {host: None if state and host in faulty else state for host, state in states.items()} | dict.fromkeys(standalone, False)
+
+
+def _zookeeper_states(fleet: Fleet) -> tuple[dict[str, bool | None], set[str]]:
+    """Return what ZooKeeper's redundancy group does not tell: the states of observers too, and the voters that serve standalone."""
+    reported, _about = build_ensemble_states(fleet)
+    ensemble, _about = build_ensemble(fleet, reported)
+    standalone = set(ensemble.alone or ()).intersection(ensemble.down or ()) if ensemble else set()
+    return {state.host: state.serving for state in reported}, standalone
 
 
 def _clients(fleet: Fleet) -> dict[str, dict[str, ServerList]]:
@@ -167,9 +141,7 @@ def _gaps(run: Run, fleet: Fleet, errors: Sequence[str]) -> Iterator[NotChecked]
     topology = fleet.topology
     reasons = []
     if not topology.ports.was_read:
-        reasons.append(
-            sentence(t"the virtual topology was not read: {with_labels(topology.origin.reason)}", t"the virtual topology was not read")
-        )
+        yield NotChecked(text="the virtual topology was not read", hosts=[], fix="run troubleshoot, which says why")
     elif topology.is_partial_read or not topology.ports.is_intact:
         reasons.append("only a part of the virtual topology was read")
     if run.is_limited or not run.playbook.collects_from_fleet or run.plan:

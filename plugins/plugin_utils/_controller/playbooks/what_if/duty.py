@@ -4,15 +4,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Literal
 
 from msgspec import Struct
 
 from ...fleet.index import Fleet
+from ...grouping import group_by
 from ...model import Function, Vm
 from ...texts.plain import hosts
 from ...topology.explain import names
+from .fitness import Paths
 from .outage import Service
 
 type EffectState = Literal["broken", "degraded", "unknown", "interrupted"]
@@ -45,6 +47,7 @@ class Duty(Struct, frozen=True, kw_only=True):
         handover: What users notice when a spare takes over, as a clause; empty if nothing.
         needs_cluster: Only a running cluster, which is the API server, can hand it over.
         doubt: Why the cost of losing it is not known; empty if it is.
+        lack: What to say if there is no spare.
         is_only_for_users: It is not missed if all its users are down too.
         is_partial: Without it, its users lose only some destinations.
     """
@@ -58,14 +61,24 @@ class Duty(Struct, frozen=True, kw_only=True):
     handover: str = ""
     needs_cluster: bool = False
     doubt: str = ""
+    lack: str = "no working host is left to take over"
     is_only_for_users: bool = False
     is_partial: bool = True
 
-    def effect_without(self, failed: set[str], has_cluster: bool | None) -> Effect:
-        """Return what becomes of the duty when these hosts can no longer do it."""
+    def effects_without(self, failed: set[str], has_cluster: bool | None, paths: Paths) -> Iterator[Effect]:
+        """Yield what becomes of the duty when these hosts can no longer do it."""
         state, outcome = self._outcome_without(failed, has_cluster)
-        text = f"{self.name} stops on {hosts(failed.intersection(self.hosts))}: {outcome}"
-        return Effect(state, text, self.users, self.is_partial)
+        stop = f"{self.name} stops on {hosts(failed.intersection(self.hosts))}"
+        yield Effect(state, f"{stop}: {outcome}", self.users, self.is_partial)
+        if state != "interrupted" or not paths:
+            return
+        spares = set(self.spares) - failed
+        places = {vm.host for vms in self.users.values() for vm in vms}
+        for reaches, stranded in group_by(sorted(places), lambda place: _reaches(place, spares, paths)).items():
+            if not reaches:
+                users = {function: some for function, vms in self.users.items() if (some := [vm for vm in vms if vm.host in stranded])}
+                text = f"{stop}, and the tunnel from {hosts(stranded)} to {hosts(spares)} {'may be' if reaches is None else 'is'} broken"
+                yield Effect("unknown" if reaches is None else "broken", text, users, self.is_partial)
 
     def _outcome_without(self, failed: set[str], has_cluster: bool | None) -> tuple[EffectState, str]:
         spares, possible = set(self.spares) - failed, set(self.possible_spares) - failed
@@ -78,7 +91,17 @@ class Duty(Struct, frozen=True, kw_only=True):
             return "unknown", f"it is not known whether {hosts(possible)} can take over"
         if self.doubt:
             return "unknown", self.doubt
-        return "broken", "no cluster is left to move it" if spares or possible else "no working host is left to take over"
+        return "broken", "no cluster is left to move it" if spares or possible else self.lack
+
+
+def _reaches(host: str, spares: set[str], paths: Paths) -> bool | None:
+    return any_known(paths.get(frozenset((host, spare)), True) for spare in spares)
+
+
+def any_known(states: Iterable[bool | None]) -> bool | None:
+    """Return whether any state is True, or None if that depends on those which are not known."""
+    distinct = set(states)
+    return True in distinct or (None if None in distinct else False)
 
 
 def host_name(fleet: Fleet, host_id: str | None) -> str:

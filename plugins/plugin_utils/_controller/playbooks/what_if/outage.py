@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from fnmatch import fnmatchcase
 from typing import Literal
@@ -67,7 +68,9 @@ def parse_outage(names: Sequence[str], hosts: Mapping[str, PlannedHost], groups:
         if service != "host":
             matching = [host for host in matching if set(_GROUPS_BY_SERVICE[service]).intersection(hosts[host].groups)]
         if not matching:
-            raise UserError(f"midonet_down={name}: {place} has no host of the group {' or '.join(_GROUPS_BY_SERVICE[service])}")
+            raise UserError(
+                f"midonet_down={name}: only hosts of the group {' or '.join(_GROUPS_BY_SERVICE[service])} have the service {service}"
+            )
         stopped.setdefault(service, set()).update(matching)
         if "=" in place:
             unlabelled.update(host for host in hosts if place.partition("=")[0] not in hosts[host].labels)
@@ -96,10 +99,14 @@ def _hosts_named(place: str, hosts: Mapping[str, PlannedHost], groups: Mapping[s
     label, equals, value = place.partition("=")
     if place in hosts:
         return [place]
+    if re.search(r"^[!&~]|[:\[]", label):
+        raise UserError(f"midonet_down: {place} has one of Ansible's operators; separate names with commas, and use only * and ? in them")
     if equals:
         found = _labelled(hosts, label, value)
         known: Iterable[str] = {f"{key}={text}" for host in hosts.values() for key, text in host.labels.items()}
         reason = f"no host has the label {place} in midonet_labels"
+    elif place == "all":
+        return list(hosts)
     else:
         members = groups.get(place, ())
         found = [name for name, host in hosts.items() if name in members or place in host.groups or fnmatchcase(name, place)]

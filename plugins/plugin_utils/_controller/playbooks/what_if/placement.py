@@ -45,8 +45,8 @@ class Placement:
             "the trunks": self._trunks,
             "the ports of Neutron's agents": self._neutron_agents,
             "the VMs that forward for others": self._forwarding_vms,
-            "FIP64": self._fip64,
-            "Nova's metadata API": self._metadata_servers,
+            "the FIP64 translators": self._fip64,
+            "Nova's metadata servers": self._metadata_servers,
             "the hosts that route for others": self._underlay_routers,
         }
 

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Literal
 
 from msgspec import Struct
@@ -18,7 +18,7 @@ from ...model import FUNCTIONS, Function, RedundancyGroup, Vm
 from ...record.diagnosis import ImpactEntry
 from ...texts.plain import hosts
 from .cloud import Cloud
-from .duty import Duty, Effect, EffectState, Users
+from .duty import Duty, Effect, EffectState, Users, any_known
 from .outage import Outage
 
 type Outcome = Literal["faults", "incomplete", "degraded", "safe"]
@@ -97,11 +97,11 @@ class _Predictor:
             yield from self._clients()
         yield from self._api()
         yield from self._cassandra()
-        has_cluster = _any(self._states_after("api"))
+        has_cluster = any_known(self._states_after("api").values())
         for duty in self._cloud.duties:
             failed = self._failed[duty.service] | (self._failed["agent"] if duty.service == "bgp" else set())
             if not failed.isdisjoint(duty.hosts) and (needed := self._for_others(duty)):
-                yield needed.effect_without(failed, has_cluster)
+                yield from needed.effects_without(failed, has_cluster, self._cloud.fitness.paths)
 
     # ZooKeeper
 
@@ -137,7 +137,8 @@ class _Predictor:
         self._failed["agent"].update(cut_off)
         if cut_off:
             text = f"the agent on {hosts(cut_off)} lists no ZooKeeper server that is left and reachable, so it stops"
-            yield Effect("broken", text, self._users_on(cut_off))
+            users = self._users_on(cut_off)
+            yield Effect("broken" if users else "degraded", text, users)
         if in_doubt:
             text = f"it is not known whether the agent on {hosts(in_doubt)} reaches another ZooKeeper server"
             yield Effect("unknown", text, self._users_on(in_doubt))
@@ -147,7 +148,7 @@ class _Predictor:
         states = self._states_after("zookeeper")
         cut_off, in_doubt = [], []
         for host, servers in self._cloud.clients[service].items():
-            is_left = _any({server: states.get(server) for server in servers.reached})
+            is_left = any_known(map(states.get, servers.reached))
             uses_stopped = not self._failed["zookeeper"].isdisjoint(servers.reached)
             if is_left or host in self._failed[service]:
                 continue
@@ -172,7 +173,7 @@ class _Predictor:
             possible_spares=[*(host for host in states if states[host] is None), *left_out],
             handover="Neutron must use an address that leads there",
         )
-        yield duty.effect_without(self._failed["api"], has_cluster=True)
+        yield from duty.effects_without(self._failed["api"], has_cluster=True, paths={})
 
     def _cassandra(self) -> Iterator[Effect]:
         group = self._cloud.group("cassandra")
@@ -181,7 +182,7 @@ class _Predictor:
         # Agents forward without Cassandra. MidoNet's keyspace has one replica unless replication_factor was raised.
         risk = "so open connections may not survive a migration or an agent's restart"
         if self._group_after(group).works_without():
-            yield Effect("interrupted", f"with fewer than three replicas, Cassandra loses some flow state, {risk}", {})
+            yield Effect("interrupted", f"unless its replication factor is 3 or more, Cassandra loses some flow state, {risk}", {})
         else:
             yield Effect("degraded", f"too few Cassandra nodes are known to be left to store flow state, {risk}", {"connections": []})
 
@@ -208,15 +209,11 @@ class _Predictor:
         return None if duty.is_only_for_users and not any(users.values()) else replace(duty, users=users)
 
     def _users_on(self, agents: Sequence[str]) -> Users:
-        return self._users(_OF_AN_AGENT, [vm for host in agents for vm in self._impact.vms_on_host(host)])
+        users = self._users(_OF_AN_AGENT, [vm for host in agents for vm in self._impact.vms_on_host(host)])
+        return {function: vms for function, vms in users.items() if vms}
 
     def _users(self, functions: Sequence[Function], vms: Sequence[Vm]) -> Users:
         others = [vm for vm in vms if vm.host not in self._own_hosts]
         offered = filter(self._impact.is_offered, functions)
         # The model does not know which VMs are clients of a load balancer or a VPN.
         return {function: [] if function in ("balancers", "vpns") else self._impact.vms_using(function, others) for function in offered}
-
-
-def _any(states: Mapping[str, bool | None]) -> bool | None:
-    """Return whether any of these servers can be relied on, or None if that is not known."""
-    return any(states.values()) or (None if None in states.values() else False)

@@ -56,7 +56,7 @@ def lines_of(outage: OutageEntry, most: int | None = None) -> list[tuple[str, st
             lines.append((STATE_NAMES[state], text, style) if index == 0 else ("", text, ""))
     impact = outage["impact"]
     others = impact["vm_count"]
-    no_others = "none is known to lose anything" if outage["outcome"] == "incomplete" else "none loses a connection"
+    no_others = "none is known to be affected" if outage["outcome"] in ("faults", "incomplete") else "none loses a connection"
     lines.append(("other VMs", sentence(t"{others}: {_name_vms(impact)}", t"{others}") if others else no_others, ""))
     own = names.listing(dict.fromkeys(vm["name"] for vm in outage["own_vms"]), _MAX_NAMED)
     lines.append(("their VMs", sentence(t"{outage['own_vm_count']}, without any connection: {own}", t"none"), ""))
@@ -74,8 +74,9 @@ def reason_of(outage: OutageEntry) -> str:
 def _name_vms(impact: ImpactEntry) -> str:
     """Name the first of the affected VMs, and the projects that have most of them."""
     vms = names.listing(dict.fromkeys(vm["name"] for vm in impact["vms"]), _MAX_NAMED) if impact["vm_count"] <= _MAX_NAMED else ""
+    by_project = {str(names.project(project["id"], project["name"])): project["vm_count"] for project in impact["projects"]}
     projects = names.listing(
-        f"{project['vm_count']:,} in {names.project(project['id'], project['name'])}" for project in impact["projects"]
+        f"{'all' if count == impact['vm_count'] > 1 else format(count, ',')} in {name}" for name, count in by_project.items()
     )
     return sentence(t"{vms} ({projects})", t"{vms}", t"{projects}")
 
