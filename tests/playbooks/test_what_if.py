@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import json
+import random
 from pathlib import Path
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.record import Record
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
+from simulator import generate, inject
 
 from tests.support import edits, records
 from tests.support.runs.in_process import InProcess
@@ -267,3 +269,19 @@ def test_a_gateway_that_announces_nothing_cannot_take_over(in_process: InProcess
     assert "gw2 is not relied on: " in ask(in_process, record.path, "gw1").text
     assert in_process.result["outcome"] == "faults"
     assert ask(in_process, record.path, "gw2").code == EXIT_OK
+
+
+@pytest.mark.parametrize(
+    ("fault", "broken", "partner"),
+    [({"set": "lossy", "to": True}, "gw2", "gw1"), ({"loss_to": 0.3}, "zk2", "zk1")],
+    ids=["gateway", "server"],
+)
+def test_a_host_behind_a_lossy_link_is_not_relied_on(in_process: InProcess, fault: dict, broken: str, partner: str) -> None:
+    def break_it(fleet) -> None:
+        inject.apply(fleet, {"host": "A", **fault}, {"A": fleet.hosts[broken]}, random.Random(1))
+
+    made, _expected = generate.fleet(14, "v5", seed=2, laid=(), ports=20, finish=break_it)
+    path = generate.write(made, in_process.path / "record").path
+    ended = ask(in_process, path, partner)
+    assert (ended.code, f"{broken} is not relied on" in ended.text) == (EXIT_FAILED, True)
+    assert ask(in_process, path, broken).code == EXIT_OK

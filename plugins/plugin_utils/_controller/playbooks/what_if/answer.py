@@ -166,7 +166,8 @@ def _notes_on_unfit(cloud: Cloud, named: Collection[str]) -> Iterator[str]:
 
 
 def _why_unfit(cloud: Cloud, host: str) -> str:
-    own = (failure.message for failure in cloud.impact.failures if failure.subject.host == host)
+    about_it = (failure for failure in cloud.impact.failures if host in (failure.subject.host, failure.subject.peer))
+    own = (failure.message for failure in sorted(about_it, key=lambda failure: bool(failure.subject.peer)))
     reason = cloud.fitness.reasons.get(host) if cloud.fitness.hosts.get(host) is False else None
     return shorten(reason or next(own, "") or cloud.fitness.reasons.get(host) or "it is not known to be serving", _MAX_REASON_WIDTH)
 

@@ -12,17 +12,17 @@ from msgspec.structs import replace
 from ...analysis.analysis import Analysis
 from ...analysis.findings import FindingIndex, build_suppression
 from ...analysis.scope import scope_of
-from ...diagnosis.impact import Impact
+from ...diagnosis.impact import Impact, blamed_hosts
 from ...fleet.hosts import Host
 from ...fleet.index import Fleet
 from ...fleet.zookeeper.ensemble import build_ensemble, build_ensemble_states
-from ...model import RedundancyGroup
+from ...model import Finding, RedundancyGroup
 from ...network.ip import MalformedAddress, host_of
 from ...record.diagnosis import NotChecked
 from ...record.manifest import Run
 from ...topology.model import NotSimulated
 from .duty import Duty, host_name
-from .fitness import Fitness, fitness_of
+from .fitness import Fitness, fitness_of, to_blame_for_several
 from .placement import Placement
 
 _SERVERS = ("zookeeper", "cassandra", "api")
@@ -96,9 +96,16 @@ def _server_states(fleet: Fleet, impact: Impact, kind: str) -> dict[str, bool | 
     states, standalone = _zookeeper_states(fleet) if kind == "zookeeper" else ({}, set())
     for group in (group for group in impact.redundancy_groups if group.kind == kind):
         states |= dict.fromkeys(group.members) | dict.fromkeys(group.serving, True) | dict.fromkeys(group.down, False)
-    faults = (failure.subject for failure in impact.failures if failure.check.startswith((f"{kind}.", "underlay.")))
-    faulty = {subject.host for subject in faults if not subject.peer or states.get(subject.peer)}
+    faulty = _faulty_servers([failure for failure in impact.failures if failure.check.startswith((f"{kind}.", "underlay."))], states)
     return {host: None if state and host in faulty else state for host, state in states.items()} | dict.fromkeys(standalone, False)
+
+
+def _faulty_servers(failures: Sequence[Finding], states: Mapping[str, bool | None]) -> set[str]:
+    """Return the hosts with a fault of their own, with several bad paths, or with one to another server that serves."""
+    between = [failure for failure in failures if failure.subject.peer]
+    faulty = to_blame_for_several(between).union(failure.subject.host for failure in failures if not failure.subject.peer)
+    among_servers = (failure.subject for failure in between if states.get(failure.subject.host) and states.get(failure.subject.peer))
+    return blamed_hosts(among_servers, known=faulty)
 
 
 def _zookeeper_states(fleet: Fleet) -> tuple[dict[str, bool | None], set[str]]:

@@ -47,6 +47,7 @@ class Duty(Struct, frozen=True, kw_only=True):
         handover: What users notice when a spare takes over, as a clause; empty if nothing.
         needs_cluster: Only a running cluster, which is the API server, can hand it over.
         doubt: Why the cost of losing it is not known; empty if it is.
+        caveat: Why the possible spares are not certain, if that is no fault of theirs.
         lack: What to say if there is no spare.
         is_only_for_users: It is not missed if all its users are down too.
         is_partial: Without it, its users lose only some destinations.
@@ -61,6 +62,7 @@ class Duty(Struct, frozen=True, kw_only=True):
     handover: str = ""
     needs_cluster: bool = False
     doubt: str = ""
+    caveat: str = ""
     lack: str = "no working host is left to take over"
     is_only_for_users: bool = False
     is_partial: bool = True
@@ -88,7 +90,7 @@ class Duty(Struct, frozen=True, kw_only=True):
         if spares and can_move is None:
             return "unknown", "it is not known whether a cluster is left to move it"
         if possible and can_move is not False:
-            return "unknown", f"it is not known whether {hosts(possible)} can take over"
+            return "unknown", f"it is not known whether {hosts(possible)} can take over" + (self.caveat and f", because {self.caveat}")
         if self.doubt:
             return "unknown", self.doubt
         return "broken", "no cluster is left to move it" if spares or possible else self.lack

@@ -75,6 +75,7 @@ class Exits:
                 possible_spares=possible & able,
                 service="bgp" if has_bgp else "agent",
                 handover=_BGP_HANDOVER,
+                caveat="" if has_bgp else "without BGP, the upstream router may not notice",
                 lack="no working gateway is left" if working <= sure else "no working gateway that is left has the route",
                 is_partial=is_partial,
             )

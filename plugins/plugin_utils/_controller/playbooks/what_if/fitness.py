@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec import Struct
 
@@ -37,22 +37,20 @@ def fitness_of(impact: Impact, results: FindingIndex, config: CheckConfig, in_ma
     unseen, is_idle = _unseen_gateways(impact, results)
     # If only some are idle, the upstream routers may be refusing their announcements.
     entries: list[tuple[str, bool | None, str]] = [] if is_idle else [(host, None, "only other gateways carry traffic") for host in unseen]
-    paths: dict[frozenset[str], bool | None] = {}
-    for finding in _doubts(impact, results, config):
-        if not finding.subject.peer:
-            entries.append((finding.subject.host, None, finding.reason or finding.message))
-        elif finding.state != "no_output":
-            paths[_ends_of(finding)] = None
+    doubts = list(_doubts(impact, results, config))
+    entries += [(doubt.subject.host, None, doubt.reason or doubt.message) for doubt in doubts if not doubt.subject.peer]
+    lossy = [doubt for doubt in doubts if doubt.subject.peer and doubt.state != "no_output"]
+    entries += [(host, None, "several of its tunnels may lose packets") for host in to_blame_for_several(lossy)]
     failures = [failure for failure in impact.failures if FORWARDING_FUNCTIONS.intersection(impact.functions_broken_by(failure))]
     between = [failure for failure in failures if failure.subject.peer]
-    paths |= dict.fromkeys(map(_ends_of, between), False)
+    paths = {**dict.fromkeys(map(_ends_of, lossy)), **dict.fromkeys(map(_ends_of, between), False)}
     entries += _failing_hosts(impact, failures, between)
     entries += [(host, False, "it is in maintenance") for host in in_maintenance]
     return Fitness({host: state for host, state, _why in entries}, {host: why for host, _state, why in entries}, paths, unseen)
 
 
 def _doubts(impact: Impact, results: FindingIndex, config: CheckConfig) -> Iterator[Finding]:
-    """Yield the findings that leave forwarding in doubt: faults of BGP, and the checks that would make a diagnosis incomplete."""
+    """Yield the findings that leave forwarding in doubt: undecided checks, losses too small to decide, and faults of BGP."""
     covered = set(map(finding_key, results.covered_unknowns(config)))
     for finding in results.findings:
         details = impact.details[finding.check]
@@ -60,7 +58,10 @@ def _doubts(impact: Impact, results: FindingIndex, config: CheckConfig) -> Itera
             needed_for = () if finding.subject.peer else details.needed_for  # a large fleet always has pairs without evidence
             if FORWARDING_FUNCTIONS.intersection((*needed_for, *(details.broken_functions if finding.state in SUSPECTED else ()))):
                 yield finding
-        elif finding.status in ("fail", "warn") and details.impact == "gateway" and (finding.status == "fail" or details.redundant):
+        elif finding.status == "warn" and finding.state == "thin":
+            if FORWARDING_FUNCTIONS.intersection(details.broken_functions):
+                yield finding
+        elif details.impact == "gateway" and (finding.status == "fail" or (finding.status == "warn" and details.redundant)):
             yield finding
 
 
@@ -73,14 +74,18 @@ def _unseen_gateways(impact: Impact, results: FindingIndex) -> tuple[set[str], b
 
 
 def _failing_hosts(impact: Impact, failures: list[Finding], between: list[Finding]) -> Iterator[tuple[str, bool, str]]:
-    """Yield the hosts that fail as a whole. One that is to blame for several paths counts, because its others may be untested."""
-    counts = Counter(host for ends in set(map(_ends_of, between)) for host in ends)
-    for host in blamed_hosts(failure.subject for failure in between):
-        if counts[host] > 1:
-            yield host, False, "several of its tunnels fail"
+    """Yield the hosts that fail as a whole, each with the reason."""
+    for host in to_blame_for_several(between):
+        yield host, False, "several of its tunnels fail"
     for failure in failures:
         if not failure.subject.peer and impact.vms_named_by(failure) is None:
             yield failure.subject.host, False, failure.message
+
+
+def to_blame_for_several(between: Sequence[Finding]) -> set[str]:
+    """Return the hosts that are to blame for more than one of these paths. Their other paths may just not have been tested."""
+    counts = Counter(host for ends in set(map(_ends_of, between)) for host in ends)
+    return {host for host in blamed_hosts(finding.subject for finding in between) if counts[host] > 1}
 
 
 def _ends_of(finding: Finding) -> frozenset[str]:

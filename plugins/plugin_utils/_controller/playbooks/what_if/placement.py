@@ -64,6 +64,7 @@ class Placement:
         placed = [container for container in self._topology.containers.all() if container.host_id and container.port_id not in idle]
         counts = Counter(container.host_id for container in placed)
         spares, possible = self._spares(self._topology.hosts.values(), lambda host: _takes_container(host, counts[host.id]))
+        lacks_weights = any(_takes_container(host, 0) is None for host in self._topology.hosts.values())
         vpn_users = {vpn.subject.id: self._vms_on(vpn.vm_ports) for vpn in service_health.vpns(self._topology)} if placed else {}
         for container in placed:
             name, users = self._describe(container, vpn_users)
@@ -75,6 +76,7 @@ class Placement:
                 possible_spares=possible,
                 handover=_RESTART,
                 needs_cluster=True,
+                caveat="this record lacks the container weights" if lacks_weights else "",
                 doubt="it is not known whether the uplinks' own daemons take over its sessions" if container.kind == "quagga" else "",
             )
 
