@@ -38,9 +38,8 @@ def fitness_of(impact: Impact, results: FindingIndex, config: CheckConfig, in_ma
     # If only some are idle, the upstream routers may be refusing their announcements.
     entries: list[tuple[str, bool | None, str]] = [] if is_idle else [(host, None, "only other gateways carry traffic") for host in unseen]
     doubts = list(_doubts(impact, results, config))
-    entries += [(doubt.subject.host, None, doubt.reason or doubt.message) for doubt in doubts if not doubt.subject.peer]
     lossy = [doubt for doubt in doubts if doubt.subject.peer and doubt.state != "no_output"]
-    entries += [(host, None, "several of its tunnels may lose packets") for host in to_blame_for_several(lossy)]
+    entries += _doubtful_hosts(doubts, lossy)
     failures = [failure for failure in impact.failures if FORWARDING_FUNCTIONS.intersection(impact.functions_broken_by(failure))]
     between = [failure for failure in failures if failure.subject.peer]
     paths = {**dict.fromkeys(map(_ends_of, lossy)), **dict.fromkeys(map(_ends_of, between), False)}
@@ -71,6 +70,11 @@ def _unseen_gateways(impact: Impact, results: FindingIndex) -> tuple[set[str], b
     observing = (check for check, shows in impact.details.having("shows").items() if "outside" in shows)
     unseen = serving.difference(*map(results.hosts_that_passed, observing))
     return unseen, unseen == serving
+
+
+def _doubtful_hosts(doubts: list[Finding], lossy: list[Finding]) -> Iterator[tuple[str, None, str]]:
+    yield from ((doubt.subject.host, None, doubt.reason or doubt.message) for doubt in doubts if not doubt.subject.peer)
+    yield from ((host, None, "several of its tunnels may lose packets") for host in to_blame_for_several(lossy))
 
 
 def _failing_hosts(impact: Impact, failures: list[Finding], between: list[Finding]) -> Iterator[tuple[str, bool, str]]:

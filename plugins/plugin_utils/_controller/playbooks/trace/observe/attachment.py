@@ -381,10 +381,8 @@ class Attachment(Struct, frozen=True, eq=False, dict=True):
         was_skipped = collection_status is not None and collection_status["state"] == "not_applicable"
         was_sampled_without_flows = self.flow_sample is not _UNSAMPLED
         if was_skipped or was_sampled_without_flows:
-            return (
-                f"the flows of {self.host_label} ({self.facts['datapath']['flows'] or 0:,}) were not read: "
-                "too many, skipped, or not a trace record"
-            )
+            flow_count = self.facts["datapath"]["flows"] or 0
+            return f"the flows of {self.host_label} ({flow_count:,}) were not read; only a live trace reads them, unless there are too many"
         return self.why_unknown("path_flows")
 
 

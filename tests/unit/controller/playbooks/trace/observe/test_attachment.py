@@ -220,7 +220,8 @@ def test_missing_flows_are_explained_by_the_error_of_their_collection():
 
 def test_flows_that_were_skipped_are_explained_by_their_number():
     assert (
-        attachment(flows=None).why_no_flows() == "the flows of c1 (7) were not read: too many, skipped, or not a trace record"
+        attachment(flows=None).why_no_flows()
+        == "the flows of c1 (7) were not read; only a live trace reads them, unless there are too many"
     )  # the datapath has seven
     assert sentences(attachment(path_flows=None, about={"path_flows": {"state": "not_applicable"}}).why_no_flows()) == [") were not read"]
 
