@@ -73,7 +73,8 @@ def test_nsdb_and_the_api_agree_on_every_field_that_the_api_shows(name):
         router["arp_table"] = None  # the API's list is not requested
     unweighted = {host["id"] for host in from_nsdb["hosts"] if host["flooding_proxy_weight"] is None}
     for host in (host for host in from_api["hosts"] if host["id"] in unweighted):
-        host["flooding_proxy_weight"] = None  # the API fills in the default, and 2015.06's is not read from NSDB
+        # The API fills in the defaults, and 2015.06's weight is not read from NSDB.
+        host.update(dict.fromkeys(("flooding_proxy_weight", "container_weight", "container_limit")))
     from_nsdb["vteps"] = None  # the API's list is not requested with the topology
     for zone in from_nsdb["zones"]:
         zone["flooding_proxy"] = None  # the API does not show it

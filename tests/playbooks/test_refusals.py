@@ -147,7 +147,7 @@ def test_an_unusable_record_or_an_option_of_another_playbook_is_refused(in_proce
 @pytest.mark.parametrize(
     ("playbook", "name", "takers"),
     [
-        *((playbook, "midonet_record", "analyse, locate and trace") for playbook in ("troubleshoot", "smoke", "compare", "merge")),
+        *((playbook, "midonet_record", "analyse, what_if, locate and trace") for playbook in ("troubleshoot", "smoke", "compare", "merge")),
         *((playbook, "midonet_before", "compare") for playbook in ("troubleshoot", "analyse", "locate")),
         ("watch", "midonet_after", "compare"),
         ("analyse", "midonet_records", "merge"),
