@@ -151,8 +151,8 @@ class Exits:
         return frozenset(host_name(self._fleet, self._topology.port(route.port_id).host_id) for route in routes)
 
 
-def _takes_source(route: Route, other: Route) -> bool:
-    return is_within(other.source, [route.source])
+def _takes_source(substitute: Route, original: Route) -> bool:
+    return is_within(original.source, [substitute.source])
 
 
 def _users_of_external_vpns(topology: Topology) -> set[str]:

@@ -38,7 +38,7 @@ class Placement:
     def builders(self) -> dict[str, Callable[[], Iterable[Duty]]]:
         """Return the function that finds each kind of duty, by the kind's name."""
         return {
-            "the gateways": lambda: self._exits.duties(),  # noqa: PLW0108 (building the exits may raise too)
+            "the gateways": self._gateways,
             "the service containers": self._containers,
             "the health monitors": self._version_1_monitors,
             "the flooding proxies": self._flooding_proxies,
@@ -53,6 +53,9 @@ class Placement:
     @cached_property
     def _exits(self) -> Exits:
         return Exits(self._fleet, self._impact, self._fitness)
+
+    def _gateways(self) -> Iterator[Duty]:
+        return self._exits.duties()
 
     # What MidoNet moves by itself
 
