@@ -285,3 +285,13 @@ def test_a_host_behind_a_lossy_link_is_not_relied_on(in_process: InProcess, faul
     ended = ask(in_process, path, partner)
     assert (ended.code, f"{broken} is not relied on" in ended.text) == (EXIT_FAILED, True)
     assert ask(in_process, path, broken).code == EXIT_OK
+
+
+@pytest.mark.parametrize(
+    ("record", "down", "function"), [("2015.06-bgpd-killed", "gw1", "outside"), ("2015.06-tomcat-stopped", "api@nsdb1", "changes")]
+)
+def test_the_only_provider_of_a_service_is_not_safe_to_lose_because_it_is_broken(
+    in_process: InProcess, record: str, down: str, function: str
+) -> None:
+    assert ask(in_process, record, down).code == EXIT_FAILED
+    assert outage(in_process)["functions"][function] == "broken"

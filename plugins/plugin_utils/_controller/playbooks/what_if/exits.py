@@ -80,8 +80,8 @@ class Exits:
                 is_partial=is_partial,
             )
 
-        for able in defaults:
-            yield duty(f"the {'uplink' if has_bgp else 'static uplink'} of {name}", in_use, able, able, is_partial=False)
+        for able in defaults:  # if all gateways are down already, none is safe to do without
+            yield duty(f"the {'uplink' if has_bgp else 'static uplink'} of {name}", in_use or states, able, able, is_partial=False)
         for (hosts, sure, able), prefixes in self._other_routes(routes).items():
             if not any(map(sure.issuperset, defaults)):
                 yield duty(f"the route of {name} to {names.listing(prefixes)}", hosts, sure, able, is_partial=True)

@@ -189,8 +189,9 @@ class _Predictor:
     # Helpers
 
     def _is_touched(self, kind: Literal["zookeeper", "cassandra", "api"]) -> bool:
-        """Return whether a server of this kind fails that is not down already."""
-        return any(host in self._failed[kind] and host not in self._cloud.group(kind).down for host in self._cloud.serves[kind])
+        """Return whether a server of this kind fails. One that is down already counts only if all are."""
+        group = self._cloud.group(kind)
+        return any(host in self._failed[kind] and (group.is_down or host not in group.down) for host in self._cloud.serves[kind])
 
     def _states_after(self, kind: Literal["zookeeper", "cassandra", "api"]) -> dict[str, bool | None]:
         return {host: False if host in self._failed[kind] else state for host, state in self._cloud.serves[kind].items()}
