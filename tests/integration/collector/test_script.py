@@ -24,11 +24,13 @@ from ansible_collections.midonet.diagnostics.plugins.module_utils._host.collecto
 from tests.support.hosts.commands import COMMANDS
 from tests.support.hosts.shells import (
     BASIC_PROGRAMS,
+    PATIENCE_S,
     REAL_PRIORITIES,
     SHELLS,
     Run,
     available_shells,
     make_command,
+    path_with_fakes,
     path_with_only,
     processes_with,
     run_command,
@@ -40,8 +42,8 @@ NONCE = os.urandom(16).hex()
 pytestmark = pytest.mark.skipif(not Path("/proc/self/stat").exists(), reason="the collector is for Linux")
 
 
-# Much less than the five minutes for which hanging commands sleep, and enough for a busy machine.
-PROMPTLY_S = 55
+# Hanging commands sleep for longer, so a shorter run has not waited for them.
+HANG_S = 300
 
 # Harmless differences between the shells.
 QUIRKS = {
@@ -142,7 +144,7 @@ def test_a_hanging_process_tree_is_killed(shell, lane):
     assert "1 s" in run.outputs["hang"].reason
     assert run.outputs["after"].stdout == "after\n"
     assert run.left == []
-    assert run.seconds < PROMPTLY_S
+    assert run.seconds < HANG_S
 
 
 def test_orphans_are_found_by_their_environment(shell):
@@ -154,16 +156,17 @@ def test_orphans_are_found_by_their_environment(shell):
     assert run.outputs["holder"].stdout == "held\n"
     assert run.outputs["after"].stdout == "after\n"
     assert run.left == []
-    assert run.seconds < PROMPTLY_S
+    assert run.seconds < HANG_S
 
 
-def test_an_untraceable_child_does_not_block_other_commands(shell):
+def test_an_untraceable_child_does_not_block_other_commands(shell, tmp_path):
     """The child clears its environment and starts a new session, so the collector cannot find it."""
-    escape = "(env -i setsid sleep 17 &); sleep 0.1; echo away"
+    escape = f"(env -i setsid sleep 317 & echo $! >{tmp_path}/child); sleep 0.1; echo away"
     run = Run([make_command("escape", escape, timeout_s=1), make_command("after", "echo after")], shell, tick_s=0.1)
+    os.kill(int((tmp_path / "child").read_text()), signal.SIGKILL)
     assert run.outputs["escape"].stdout == "away\n" or run.outputs["escape"].state == "abandoned"
     assert run.outputs["after"].stdout == "after\n"
-    assert run.seconds < PROMPTLY_S
+    assert run.seconds < HANG_S
 
 
 def test_much_output_is_cut_at_the_cap(shell):
@@ -250,9 +253,9 @@ def test_the_deadline_keeps_what_was_collected(shell):
     run = Run(
         [
             make_command("first", "echo first"),
-            make_command("hang", "echo partial; sleep 321", timeout_s=100),
+            make_command("hang", "echo partial; sleep 321", timeout_s=400),
             make_command("never", "echo never"),
-            make_command("slow_hang", "echo partial; sleep 322", timeout_s=100, lane="slow"),
+            make_command("slow_hang", "echo partial; sleep 322", timeout_s=400, lane="slow"),
             make_command("slow_never", "echo never", lane="slow"),
         ],
         shell,
@@ -265,7 +268,7 @@ def test_the_deadline_keeps_what_was_collected(shell):
         assert outputs[name].stdout == "partial\n" and outputs[name].state == "timeout" and "deadline" in outputs[name].reason
     for name in ("never", "slow_never"):
         assert outputs[name].state == "not_run" and "deadline" in outputs[name].reason
-    assert run.seconds < PROMPTLY_S
+    assert run.seconds < HANG_S
     assert run.left == []
 
 
@@ -329,7 +332,7 @@ class Server(threading.Thread):
             except OSError:
                 return
             with contextlib.suppress(OSError):
-                connection.settimeout(5)
+                connection.settimeout(HANG_S)
                 heard = connection.recv(100)
                 self.heard += heard
                 if heard and self.response:
@@ -346,7 +349,7 @@ def test_say_sends_a_request_and_prints_the_reply_with_any_tcp_client(only_tool)
     silent = Server(b"", close=False)
     run = Run(
         [
-            make_command("ruok", f"printf ruok | say 127.0.0.1 {ruok.port}"),
+            make_command("ruok", f"patience_s={HANG_S}; printf ruok | say 127.0.0.1 {ruok.port}"),
             make_command("cql", f"printf '\\004\\000\\000' | say 127.0.0.1 {cql.port}"),
             make_command("silent", f"printf x | say 127.0.0.1 {silent.port}"),
             make_command("refused", "printf x | say 127.0.0.1 1"),
@@ -355,7 +358,7 @@ def test_say_sends_a_request_and_prints_the_reply_with_any_tcp_client(only_tool)
         path=only_tool,
     )
     outputs = run.outputs
-    assert outputs["ruok"].stdout == "imok" and ruok.heard == b"ruok" and outputs["ruok"].duration_ms < 2500
+    assert outputs["ruok"].stdout == "imok" and ruok.heard == b"ruok" and outputs["ruok"].state == "ok"
     assert outputs["cql"].stdout.encode("utf-8", "surrogateescape") == cql.response and cql.heard == b"\x04\0\0"
     assert outputs["cql"].state == "ok"
     assert outputs["silent"].stdout == ""
@@ -568,7 +571,7 @@ def test_closing_the_collectors_output_ends_all_its_processes(shell):
     process.stdin.close()
     process.stdout.read(10)
     process.stdout.close()
-    process.wait(timeout=20)
+    process.wait(timeout=PATIENCE_S)
     end = time.monotonic() + 60
     while processes_with(key) and time.monotonic() < end:
         time.sleep(0.1)
@@ -587,7 +590,7 @@ def test_closing_the_output_also_ends_a_collector_without_a_slow_lane(shell, tmp
     process.stdout.close()
     (tmp_path / "gone").touch()
     try:
-        process.wait(timeout=20)
+        process.wait(timeout=PATIENCE_S)
     finally:
         with contextlib.suppress(ProcessLookupError):
             os.killpg(process.pid, signal.SIGKILL)
@@ -600,27 +603,57 @@ def test_a_guarded_command_takes_its_children_along(shell):
     assert (run.outputs["wrapper"].state, run.outputs["wrapper"].stdout) == ("ok", "went on\n")
 
 
+RESTLESS_PROGRAMS = {
+    "forks": "for i in $(seq 25); do sleep 361 & sleep 0.01; done; wait",
+    "execs": '[ "$1" -lt 100000 ] && exec sh "$0" $(($1 + 1)); exec sleep 361',
+}
+
+
+@pytest.mark.parametrize("program", RESTLESS_PROGRAMS)
 @pytest.mark.parametrize(("send", "signal_number"), [(os.killpg, signal.SIGHUP), (os.kill, signal.SIGKILL)], ids=["hangup", "killed"])
-def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, signal_number, tmp_path):
-    """The command ignores HUP and TERM, and is still forking when the collector gets the signal."""
-    forks_meanwhile = "for i in $(seq 25); do sleep 361 & sleep 0.01; done; wait"
+def test_a_collector_that_is_cut_off_takes_its_commands_along(shell, send, signal_number, program, tmp_path):
+    """The command ignores HUP and TERM, and is still calling fork or exec when the collector gets the signal."""
+    (tmp_path / "program").write_text(RESTLESS_PROGRAMS[program])
+    command = f"trap '' HUP TERM; exec sh -c 'ln -s /proc/$$ {tmp_path}/begun; exec sh {tmp_path}/program 0'"
     nonce = os.urandom(16).hex()
     key = script.process_key(nonce)
-    text = script.compile_script(
-        [make_command("hang", f"trap '' HUP TERM; : >{tmp_path}/begun; {forks_meanwhile}", timeout_s=2)], nonce, 30
-    )
+    text = script.compile_script([make_command("hang", command, timeout_s=2)], nonce, 30)
     environment = {**os.environ, "MIDONET_COLLECTOR": f"{key}/"}
     command = [*SHELLS[shell], "-s"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment, process_group=0) as process:
         process.stdin.write(text.encode())
         process.stdin.close()
-        while not (tmp_path / "begun").exists() and process.poll() is None:
+        while not (tmp_path / "begun").is_symlink() and process.poll() is None:
             time.sleep(0.05)
         send(process.pid, signal_number)
+    # Its own environment may read empty here too. Unlike its directory, a zombie's program is gone.
+    executable = tmp_path / "begun/exe"
     end = time.monotonic() + 120
-    while processes_with(key) and time.monotonic() < end:
+    while (executable.exists() or processes_with(key)) and time.monotonic() < end:
         time.sleep(0.1)
-    assert processes_with(key) == []
+    assert (executable.exists(), processes_with(key)) == (False, [])
+
+
+def test_a_process_whose_environment_reads_empty_is_read_again(tmp_path):
+    """The kernel shows no environment during exec. This cat does the same for the first three searches."""
+    cat = f"""
+        [ "$1" = "/proc/$(head -n 1 {tmp_path}/orphan)/environ" ] && [ $(wc -l <{tmp_path}/reads) -lt 3 ] && exec echo >>{tmp_path}/reads
+        exec {shutil.which("cat")} "$@"
+    """
+    (tmp_path / "reads").touch()
+    orphan = f"(sleep 371 >/dev/null 2>&1 & echo $! >{tmp_path}/orphan)"
+    run = Run([make_command("orphan", orphan)], path=path_with_fakes(tmp_path, {"cat": cat}))
+    assert (tmp_path / "reads").read_text() == "\n\n\n"
+    assert run.left == []
+
+
+def test_a_stranger_without_an_environment_is_left_alone(shell):
+    command = "env -i sleep 372 >/dev/null 2>&1 & until grep -q '^sleep' /proc/$!/cmdline; do :; done; echo $!"
+    run = Run([make_command("stranger", command)], shell)
+    assert run.collected.complete
+    stranger = int(run.outputs["stranger"].stdout)
+    assert Path(f"/proc/{stranger}/cmdline").read_bytes().startswith(b"sleep")
+    os.kill(stranger, signal.SIGKILL)
 
 
 FREEZER = Path("/sys/fs/cgroup/freezer")
@@ -630,11 +663,11 @@ FREEZER = Path("/sys/fs/cgroup/freezer")
 @pytest.mark.parametrize("lane", ["serial", "slow"])
 def test_an_unkillable_command_is_abandoned_and_the_next_one_runs(shell, lane):
     """A process in a frozen cgroup stands in for one that hangs in the kernel."""
-    group = FREEZER / f"midonet-test-{os.getpid()}"
+    group = FREEZER / f"midonet-test-{os.urandom(4).hex()}"
     group.mkdir()
     freeze = (
         f"echo begun; echo complaint >&2; sh -c 'echo $$ >{group}/cgroup.procs; sleep 0.2; echo FROZEN >{group}/freezer.state; sleep 1' & "
-        f"sleep 0.5; echo FROZEN >{group}/freezer.state; sleep 30"
+        f"sleep 0.5; echo FROZEN >{group}/freezer.state; sleep 330"
     )
     try:
         run = Run(
@@ -643,7 +676,7 @@ def test_an_unkillable_command_is_abandoned_and_the_next_one_runs(shell, lane):
         assert run.outputs["frozen"].state == "abandoned", run.outputs["frozen"]
         assert run.outputs["after"].stdout == "after\n"
         assert run.collected.complete
-        assert run.seconds < PROMPTLY_S
+        assert run.seconds < HANG_S
         assert processes_with(run.key)
     finally:
         (group / "freezer.state").write_text("THAWED")

@@ -193,11 +193,18 @@ c_keeper() {
       q) break ;;
     esac
   done
-  # A victim may fork between the search and the signal.
-  for sweep in 1 2 3 4 5; do
+  c_sweep
+}
+
+# c_sweep: kill what the commands have left, until a search has identified every new process and found none of ours. A victim may fork
+# between the search and the signal, and a process that was gone before it could be read may have left a child.
+c_sweep() {
+  for sweep in 1 2 3 4 5 6 7 8 9 10; do
+    gone='' unread=''
     c_find '[0-9]*' ''
-    [ -n "$victims" ] || break
-    kill -KILL $victims
+    [ -n "$victims$gone$unread" ] || break
+    [ -z "$victims" ] || kill -KILL $victims
+    [ -z "$unread" ] || sleep 0.1 || sleep 1
   done
 }
 
@@ -239,18 +246,17 @@ c_find() {
   victims=${grown# }
 }
 
-# c_environment PID: variables = its environment with a newline around each variable, or empty if the key is nowhere in it. Only the
-# variable itself is the mark: others may hold a copy, as SUDO_COMMAND does. "read" drops the NULs between them, so this takes a fork.
+# c_environment PID: variables = its environment with a newline around each variable. Only the variable itself is the mark: others may hold a
+# copy, as SUDO_COMMAND does. During "exec" the environment is empty, which sets unread. It also ends early for a reader that takes it
+# byte by byte, as "read" does, or that opens it long before, as a redirection does: hence cat.
 c_environment() {
-  variables=
-  while IFS= read -r line || [ -n "$line" ]; do
-    case $line in *"$key"*)
-      variables=$nl$(tr '\n\000' ' \n' <"/proc/$1/environ")$nl
-      break
-      ;;
-    esac
-    line=
-  done <"/proc/$1/environ"
+  variables='' c_size=''
+  read -r c_size c_rest <"/proc/$1/statm" || gone=1
+  # A kernel thread has no memory.
+  [ "${c_size:-0}" != 0 ] || return 0
+  variables=$nl$({ cat "/proc/$1/environ" || echo unreadable; } | tr '\n\000' ' \n'; echo .)
+  [ "$variables" != "$nl." ] || unread=1
+  [ -d "/proc/$1" ] || gone=1
 }
 
 # c_scan: news = the processes that did not exist when the collector began, and parent_PID = the parent of each.
@@ -259,7 +265,7 @@ c_scan() {
   for process in /proc/[0-9]*; do
     case $before in *" $process "*) continue ;; esac
     line=
-    read -r line <"$process/stat" || continue
+    read -r line <"$process/stat" || { gone=1; continue; }
     line=${line##*") "}
     case $line in Z*) continue ;; esac
     line=${line#* }
