@@ -15,6 +15,8 @@ pytest.register_assert_rewrite("tests.support")
 # Importing the package makes the roles' programs importable.
 import_module("tests.support")
 
+pytest_plugins = ["tests.support.pid_namespace"]
+
 # Ten thousand tests and their cached fleets are millions of objects, which the garbage collector would examine again and again.
 gc.set_threshold(100_000, 20, 100)
 
