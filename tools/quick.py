@@ -4,9 +4,9 @@
 usage: quick.py BASE [PYTEST_ARGUMENT…]
 
 A file has changed if it differs from the commit at which this branch left BASE, or if git does not know it yet. Its tests are found by
-name, in all tiers. For _controller/causes/edges.py they are test_edges.py and the tests in the folders causes; for roles/bgp/checks/*,
-those in the folders checks. A module also selects the tests that import it, a scenario file its scenarios, and a pin its scenario.
-This finds the nearest tests, not all that a change can break: `make test-all` runs those.
+name, in all tiers. For _controller/causes/edges.py they are test_edges.py, test_edges_*.py and the tests in the folders causes; for
+roles/bgp/checks/*, those in the folders checks. A module also selects the tests that import it, a scenario file its scenarios, and a pin
+its scenario. This finds the nearest tests, not all that a change can break: `make test-all` runs those.
 """
 
 from __future__ import annotations
@@ -27,6 +27,8 @@ PINS = SCENARIOS / "verdicts"
 SCENARIO_TESTS = SCENARIOS / "test_scenarios.py"
 # These folders are named after a kind of test, and not after the code that they test.
 TIERS = {Path("tests/analysis"), Path("tests/integration"), Path("tests/unit")}
+# This one takes minutes, so it stands in only for a file of the playbooks that has no test of its own.
+PLAYBOOKS = Path("tests/playbooks")
 
 
 def git(*arguments: str) -> str:
@@ -59,10 +61,12 @@ def tests_of(file: Path, tests: list[Path]) -> set[str]:
 def tests_named_after(file: Path, tests: list[Path]) -> set[Path]:
     """Select the tests named after the file or its parent folders, stopping at the first name that matches a test folder."""
     names = ["docs"] if file.suffix == ".md" else [file.stem, *reversed(file.parent.parts)]
-    found = set()
+    # The test of host_part.py may be test_host_parts.py.
+    found = {test for test in tests if re.fullmatch(rf"test_{re.escape(names[0].lstrip('_'))}s?(_.+)?", test.stem)}
     for name in (name.lstrip("_") for name in names):
         found |= {test for test in tests if test.stem == f"test_{name}"}
-        in_folder = {test for test in tests if test.parent.name == name and test.parent not in TIERS}
+        left_out = TIERS | {PLAYBOOKS} if found else TIERS
+        in_folder = {test for test in tests if test.parent.name == name and test.parent not in left_out}
         if in_folder:
             return found | in_folder
     return found

@@ -18,7 +18,9 @@ BONDS = "tests/analysis/test_bonds.py"
 NOVA = "tests/integration/test_nova.py"
 TIMEOUTS = "tests/integration/collector/test_timeouts.py"
 DOCS = "tests/unit/docs/test_docs.py"
-TESTS = [Path(test) for test in (EDGES, FAULTS, CAUSES_OF_FLEETS, CASES, ANALYSIS, BONDS, NOVA, TIMEOUTS, DOCS)]
+RUNS = "tests/playbooks/test_runs.py"
+SMOKE = "tests/playbooks/test_smoke.py"
+TESTS = [Path(test) for test in (EDGES, FAULTS, CAUSES_OF_FLEETS, CASES, ANALYSIS, BONDS, NOVA, TIMEOUTS, DOCS, RUNS, SMOKE)]
 
 CONTROLLER = "plugins/plugin_utils/_controller"
 FILES = {
@@ -57,6 +59,8 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         pytest.param("roles/bgp/checks/30-sessions.yml", {CASES}, id="checks"),
         pytest.param("testbed/faults/S01.yml", {FAULTS}, id="a fault"),
         pytest.param("README.md", {DOCS}, id="a page"),
+        pytest.param("playbooks/_steps.yml", {RUNS, SMOKE}, id="what all playbooks share"),
+        pytest.param("playbooks/smoke.yml", {SMOKE}, id="one playbook"),
         pytest.param("Makefile", set(), id="no test"),
     ],
 )
@@ -64,6 +68,19 @@ def test_a_changed_file_selects_its_nearest_tests(project: Path, monkeypatch: py
     """Tests are chosen by the name of the file or of a folder above it, and by their imports, which FILES has."""
     monkeypatch.setattr(quick, "ROOT", project)
     assert quick.tests_of(Path(changed), TESTS) == chosen
+
+
+@pytest.mark.parametrize(
+    ("changed", "own", "most"),
+    [
+        ("playbooks/what_if/cloud.py", "tests/playbooks/test_what_if.py", 10),
+        ("analysis/host_part.py", "tests/analysis/test_host_parts.py", 20),
+    ],
+)
+def test_a_file_of_this_tree_selects_its_own_test_and_few_others(changed: str, own: str, most: int) -> None:
+    chosen = quick.tests_of(Path(CONTROLLER, changed), quick.all_tests())
+    assert own in chosen
+    assert len(chosen) <= most
 
 
 @pytest.mark.parametrize(
