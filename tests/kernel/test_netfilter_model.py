@@ -36,6 +36,7 @@ def iptables(*rules, table="filter"):
 DROP_TUNNEL = "udp dport 6677 drop"
 MARK_TUNNEL = "udp dport 6677 meta mark set 1"
 BY_MARK = "route add default via 10.99.0.1 table 100\nrule add fwmark 1 lookup 100"
+NAT_DROPS_MARKED = nft("ct state new meta mark 1 drop", kind="nat", name="translate")
 FAILOVER = "route add 172.16.2.0/24 via 10.98.0.1 metric 10\nroute add 172.16.2.0/24 via 172.16.1.1 metric 20"
 
 # Each with the number of the cloud's 20 flows that it blocks.
@@ -70,6 +71,8 @@ DECIDED = {
         3,
     ),
     "DNAT spares one peer": (Setup(iptables_nft=iptables("-A OUTPUT -p udp -j DNAT --to-destination 172.16.1.42", table="nat")), 2),
+    "NAT at input follows priority 99, whatever its chain has": (Setup(nft=NAT_DROPS_MARKED + nft(MARK_TUNNEL, priority=99)), 3),
+    "and precedes priority 101": (Setup(nft=NAT_DROPS_MARKED + nft(MARK_TUNNEL, priority=101)), 0),
     "a wildcard in a concatenation": (Setup(nft=nft('iifname . udp dport { "eth*" . 6677 } accept', DROP_TUNNEL)), 0),
     "a fragment's offset is 0": (Setup(nft=nft("ip frag-off & 0x1fff > 0 drop")), 0),
     "a comment has a line break": (Setup(nft=nft('udp dport 6677 drop comment "one\ntwo"')), 3),

@@ -14,7 +14,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.ru
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis
 
 from tests.support import ROOT
-from tests.support.records import unpack
+from tests.support.records import copy, unpack
 from tests.support.runs.replays import BROKEN_FLEET, HEALTHY_FLEET, HEALTHY_RECORD, demo_replaying, replay
 from tests.support.runs.runner import DEFAULT_CALLBACK, EXIT_ERROR, EXIT_FAILED, EXIT_OK
 from tests.support.scenarios.runner import write_record
@@ -111,6 +111,14 @@ def test_a_host_on_which_a_check_could_not_look_is_not_sound(in_process):
     replay(in_process, write_record(load_all()["blind-checks/firewall-listing-is-refused"], in_process.path / "cloud").path)
     in_process.guard("underlay", "compute1", "-i", "fleet.yml")
     assert "compute1" in hosts_by_state(in_process)["not_checked"]
+
+
+def test_a_gap_that_names_no_host_leaves_no_host_sound(tmp_path):
+    record = copy("demo-healthy", tmp_path / "cloud")
+    record.update_manifest({"finished": None})
+    analysis = Analysis(record)
+    verdicts = fleet_verdict(analysis, analysis.diagnosis)["hosts"].values()
+    assert {(verdict["state"], verdict["reason"]) for verdict in verdicts} == {("not_checked", "the run was interrupted")}
 
 
 @pytest.mark.parametrize("fleet", ["demo-healthy", HEALTHY_RECORD])
