@@ -46,12 +46,16 @@ def test_the_graph_stays_linear_in_size_when_every_check_fails() -> None:
     assert sum(map(len, graph.groups_explained_by)) < 30 * len(findings)
 
 
-def test_a_hundred_thousand_findings_take_seconds() -> None:
-    findings = healthy(computes=1000, gateways=20, taps=10)
+def processor_seconds_per_finding(computes: int) -> float:
+    findings = healthy(computes=computes, gateways=computes // 50, taps=10)
     findings[::10] = [replace(finding, status="fail") for finding in findings[::10]]
-    assert len(findings) > 100_000
-    racks = {host: {"rack": f"r{index % 30}"} for index, host in enumerate(names("compute", 1000))}
+    assert len(findings) > 100 * computes
+    racks = {host: {"rack": f"r{index % 30}"} for index, host in enumerate(names("compute", computes))}
     began = time.process_time()
-    causes = find(findings, EDGES, racks).causes
-    assert time.process_time() - began < 20  # of processor time; it takes about 2 s
-    assert causes
+    assert find(findings, EDGES, racks).causes
+    return (time.process_time() - began) / len(findings)
+
+
+def test_the_search_stays_linear_up_to_a_hundred_thousand_findings() -> None:
+    """Unlike the count of operations, this sees a search through a list. A quadratic search would give a ratio of 20."""
+    assert processor_seconds_per_finding(computes=1000) < 8 * processor_seconds_per_finding(computes=50)

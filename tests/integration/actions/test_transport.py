@@ -67,8 +67,6 @@ def test_a_connection_that_hangs_is_killed_after_the_deadline(monkeypatch):
             processes[0].wait()
         return reply()
 
-    began = time.monotonic()
     with pytest.raises(NoUsableOutput, match="no response within"):
         collect(FakeAction(hang), deadline_s=0.3)
-    assert time.monotonic() - began < 30
-    assert processes[0].poll() is not None
+    assert processes[0].poll() < 0

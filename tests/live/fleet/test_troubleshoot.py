@@ -154,11 +154,12 @@ def test_a_host_whose_ip_command_hangs_still_gives_its_other_facts(first_run: Tr
     assert about["host"]["state"] == "known"
 
 
-def test_hanging_hosts_delay_the_run_only_by_their_deadlines(first_run: TroubleshootRun) -> None:
-    """Allow two rounds and the analysis. In each round, the host with hung commands gets a second, longer call."""
-    grace_s, analysis_s = 5, 25
+def test_hanging_hosts_delay_the_run_only_by_their_deadlines(first_run: TroubleshootRun, ansible: AnsibleRunner) -> None:
+    """Allow two rounds and the controller's own work. In each round, the host with hung commands gets a second, longer call."""
+    copy = shutil.copytree(first_run.record, ansible.path / "copy")
+    grace_s, own_work_s = 5, 10 * analyse(ansible, copy).seconds
     round_s = (DEADLINE_S + grace_s) + (3 * DEADLINE_S + grace_s)
-    assert first_run.ended.seconds < 2 * round_s + analysis_s
+    assert first_run.ended.seconds < 2 * round_s + own_work_s
 
 
 def test_only_a_host_that_has_sent_something_gets_more_time(first_run: TroubleshootRun) -> None:
