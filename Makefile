@@ -35,8 +35,6 @@ slow_linters := ansible-lint mypy docs importer yamllint
 waiting = 2
 side_by_side = -n $$(($$(getconf _NPROCESSORS_ONLN) + $(waiting))) --dist worksteal
 
-when_idle = $(if $(shell chrt --idle 0 echo yes 2>/dev/null),chrt --idle 0,nice -n 19)
-
 .PHONY: help help-all setup demo quick test test-all lint ruff density mypy imports yamllint ansible-lint changelog docs importer generated generate shellcheck sanity artefact release units accuracy bench live kernel \
 	lab lab-stress molecule setup-test farm clean FORCE
 
@@ -72,29 +70,12 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
 	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
 
-test: .venv/.lint ## the quick linters, the unit tests, a sample of the scenarios and each playbook once (no root)
+test: .venv/.lint ## the quick linters, the unit tests, a sample of the scenarios and analyses, and each playbook once (no root)
 	@$(MAKE) -j2 -k $(sync) $(quick_linters) dense_files="$(changed_plugins)"
-	@$(MAKE) units waiting=0 ARGS='-m "unit or representative" tests/unit tests/scenarios tests/playbooks'
+	@$(MAKE) units waiting=0 ARGS='-m "unit or representative" tests/unit tests/scenarios tests/analysis tests/playbooks'
 
-times := .cache/gate-times
-timed = $(addprefix timed-,$(1))
-
-test-all: setup-test ## the gate: all linters and tests, with sanity, the tarball, molecule, kernel, and as root live
-	@rm -f $(times)
-	@tools/timed.sh $(times) "the whole gate" $(MAKE) gate-parts; code=$$?; echo "The parts of the gate, some side by side:"; cat $(times); exit $$code
-
-# The live tests mostly wait, but have deadlines. So the linters beside them get only the processor time that nothing else wants.
-.PHONY: gate-parts lint-when-idle
-gate-parts:
-	@$(MAKE) -j2 -k $(sync) $(call timed,kernel $(quick_linters) artefact molecule)
-	@$(MAKE) timed-units ARGS=--durations=15
-	@$(MAKE) -j2 -k $(sync) timed-live lint-when-idle
-
-lint-when-idle:
-	@$(when_idle) $(MAKE) -j2 -k $(sync) $(call timed,sanity $(slow_linters))
-
-timed-%: FORCE
-	@tools/timed.sh $(times) $* $(MAKE) $*
+test-all: setup-test ## the gate: all linters and tests, but no part that has passed on the same files
+	@.venv/bin/python tools/gate.py
 
 lint: $(quick_linters) $(slow_linters) ## run all linters (each also has its own target)
 
@@ -217,7 +198,7 @@ endif
 
 kernel: .venv/.lint ## prove on a real kernel that reading changes nothing (needs Debian's user-mode-linux, but not root)
 	@if [ -x /usr/bin/linux.uml ]; then $(MAKE) .cache/kernel-tools; fi
-	.venv/bin/python -m pytest -rs tests/kernel $(ARGS)
+	.venv/bin/python -m pytest -rfEs tests/kernel $(ARGS)
 
 .cache/kernel-tools: tools/kernel_tools.sh
 	tools/kernel_tools.sh $@

@@ -7,11 +7,8 @@ Run with -s to see the counts.
 
 from __future__ import annotations
 
-import base64
 import random
-import re
 from collections import Counter
-from functools import cache
 
 import pytest
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.network.service import ANY, Service
@@ -23,58 +20,12 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 )
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.partial_read import UserQuery, needs_whole
-from simulator import generate, topology
-from simulator.printers import nsdb
 
+from tests.support.clouds.damaged_tree import damaged_tree, healthy_tree
 from tests.support.clouds.partial_reads import answer, read
-from tests.support.clouds.recorded_nsdb import MODELS, in_protobuf
 
-PORTS = 1000
 QUESTIONS = 200
 SERVICES = [Service(1), Service(6, 22), Service(6, 80), Service(6, 443), Service(6, 5432), Service(17, 53)]
-DAMAGED = {"Rule": 60, "Route": 15, "Chain": 4, "Port": 6, "IPAddrGroup": 3, "Dhcp": 3, "Router": 2, "NeutronPort": 4, "FloatingIp": 3}
-LARGE_BRIDGE = 100  # ports
-
-
-@cache
-def healthy_tree() -> nsdb.Tree:
-    fleet_state, _expected = generate.fleet(30, "v5", 1, laid=(), ports=PORTS)
-    return nsdb.tree(topology.api(fleet_state).objects)
-
-
-def large_bridge_filters(whole: Topology) -> set[str]:
-    """Return the chains and groups whose loss stops an entire large bridge.
-
-    A partial snapshot only shows such a loss for the ports that use them (docs/internals/architecture.md).
-    """
-    ports = [port for port in whole.ports.values() if len(port.device.ports.known) > LARGE_BRIDGE]
-    chains = whole.reachable_chains(chain for port in ports for chain in port.filters)
-    return {*chains, *(group for rule in whole.rules_reached(chains) for group in rule.condition.groups)}
-
-
-def damaged_tree(rng: random.Random) -> nsdb.Tree:
-    """Return a tree in which random objects are truncated, deleted, or deleted and unlisted as the API would do it.
-
-    Some table and state entries are removed too.
-    """
-    tree = dict(healthy_tree())
-    spared = large_bridge_filters(read(tree))
-    unlisted = []
-    for kind, count in DAMAGED.items():
-        for path in rng.sample([path for path in tree if path.startswith(f"{MODELS}/{kind}/") and path[-36:] not in spared], count):
-            node = tree.pop(path)
-            damage = rng.choice(["cut", "deleted", "unlisted", "unlisted"])
-            if damage == "cut":
-                tree[path] = {**node, "text": "id {\n  msb"}
-            elif damage == "unlisted":
-                unlisted.append(re.escape(in_protobuf(path[-36:])))
-    reference = re.compile(rf"(?m)^\w+_ids (?:{'|'.join(unlisted)})")
-    for path, node in tree.items():
-        if path.startswith(MODELS) and "text" not in node:
-            tree[path] = {**node, "text": reference.sub("", base64.b64decode(node["base64"]).decode())}
-    for path in rng.sample([path for path in tree if "," in path or path.endswith("/active")], 40):
-        del tree[path]
-    return tree
 
 
 def names_of(vm: ResolvedEndpoint) -> list[str]:

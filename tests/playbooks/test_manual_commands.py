@@ -114,10 +114,6 @@ def test_the_commands_of_a_page_run_in_their_order(ansible: AnsibleRunner, in_pr
         assert ended.code == expected, f"{command}\n{ended.output}"
 
 
-def test_the_tests_of_the_other_commands_exist() -> None:
-    assert [file for file in TESTED_ELSEWHERE.values() if not (ROOT / file).exists()] == []
-
-
 @pytest.mark.parametrize(
     ("limits", "failing"),
     [

@@ -16,7 +16,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model import Topology
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.topology.model.fields import as_data, declared_fields
 
-from tests.accuracy.test_partial_reads import damaged_tree
+from tests.support.clouds.damaged_tree import damaged_tree
 from tests.support.clouds.partial_reads import read
 from tests.support.clouds.recorded_nsdb import MODELS, recording
 

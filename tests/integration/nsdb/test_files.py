@@ -26,7 +26,7 @@ from zookeeper_server import CREATE, DELETE, SET_DATA, Write
 
 from tests.support.clouds import recorded_cloud, recorded_nsdb
 
-pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="needs Java and Debian's ZooKeeper")
+pytestmark = pytest.mark.skipif(not zookeeper_server.is_installed(), reason="NOT RUN: needs Java and Debian's ZooKeeper")
 
 FOLDERS = {
     "5.6.0": ("/midonet/zoom/0/models/Rule", "/midonet/zoom/0/models/BgpPeer"),

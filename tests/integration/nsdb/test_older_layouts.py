@@ -76,7 +76,7 @@ def floating_entry(tree):
     return next(path for path in tree if "/ip4_mac_table/203.0.113.21," in path)
 
 
-@pytest.mark.skipif(not zookeeper_server.is_installed(), reason="needs Java and Debian's ZooKeeper")
+@pytest.mark.skipif(not zookeeper_server.is_installed(), reason="NOT RUN: needs Java and Debian's ZooKeeper")
 def test_a_healthy_cloud_in_the_layout_of_5_0_gets_the_same_diagnosis_from_a_real_server(tmp_path: Path):
     fleet_state, _expected = fleet(8, "v5", 1, laid=(), ports=12)
     stored = StoredTopology(fleet_state)

@@ -27,7 +27,7 @@ from tests.support.clouds.known_clouds import CLOUDS, WHOLE_CLOUD, whole_cloud
 from tests.support.clouds.recorded_cloud import uuid
 from tests.support.reports.chromium import CHROMIUM, DRIVER, Browser
 
-pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="Chromium or its driver is not installed")
+pytestmark = pytest.mark.skipif(not (CHROMIUM and DRIVER), reason="NOT RUN: Chromium or its driver is not installed")
 
 LOGIN = {"inventory": ["hosts.ini"], "become": True}
 HOSTILE = '</script><img src=x onerror=alert(1)>"{{7*7}}' + "W" * 200

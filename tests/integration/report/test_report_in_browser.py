@@ -28,7 +28,7 @@ AXE = ROOT / ".cache" / "node_modules" / "axe-core" / "axe.min.js"
 WIDTHS = (360, 1400)
 SCREEN_HEIGHT = 900
 
-pytestmark = pytest.mark.skipif(not CHROMIUM, reason="there is no Chromium")
+pytestmark = pytest.mark.skipif(not CHROMIUM, reason="NOT RUN: there is no Chromium")
 
 # This script measures the page in each frame, and then replaces the document with the results.
 

@@ -18,7 +18,7 @@ PYTHON = str(Path(sys.executable).resolve())
 @pytest.fixture(scope="session")
 def fleet() -> Iterator[SshFleet]:
     if reason := missing():
-        pytest.skip(reason)
+        pytest.skip(f"NOT RUN: {reason}")
     fleet = SshFleet(host_profiles(PYTHON))
     try:
         fleet.up()

@@ -40,7 +40,7 @@ def _missing() -> str:
     return f"needs {', '.join(absent)}" if absent else ""
 
 
-pytestmark = pytest.mark.skipif(bool(_missing()), reason=_missing() or "ready")
+pytestmark = pytest.mark.skipif(bool(_missing()), reason=f"NOT RUN: {_missing()}")
 
 ACTION = """
 import json

@@ -22,8 +22,8 @@ INSIDE = TESTS / "kernel" / "inside"  # the programs that run in the guest
 KERNEL = Path("/usr/bin/linux.uml")
 TOOLS = ROOT / ".cache" / "kernel-tools"
 NEEDS_GUEST = [
-    pytest.mark.skipif(not KERNEL.exists(), reason="needs Debian's package user-mode-linux"),
-    pytest.mark.skipif(not TOOLS.exists(), reason="needs the tools that `make kernel` unpacks"),
+    pytest.mark.skipif(not KERNEL.exists(), reason="NOT RUN: needs Debian's package user-mode-linux"),
+    pytest.mark.skipif(not TOOLS.exists(), reason="NOT RUN: needs the tools that `make kernel` unpacks"),
 ]
 
 # The guest kernel plays this host. The other hosts are replayed from a record of a real cloud.

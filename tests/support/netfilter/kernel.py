@@ -43,7 +43,7 @@ def _obstacle() -> str:
 
 
 _OBSTACLE = _obstacle()
-NEEDS_NETFILTER = pytest.mark.skipif(bool(_OBSTACLE), reason=_OBSTACLE)
+NEEDS_NETFILTER = pytest.mark.skipif(bool(_OBSTACLE), reason=f"NOT RUN: {_OBSTACLE}")
 
 
 class RefusedError(Exception):

@@ -48,8 +48,9 @@ def test_each_linked_file_exists(page: Path) -> None:
     assert [file for file in linked_files(page) if not file.exists()] == []
 
 
-def test_the_pages_that_code_and_messages_name_exist() -> None:
-    search = ["git", "grep", "-I", "--untracked", "--only-matching", "--extended-regexp", r"docs/[a-zA-Z0-9/_-]+\.md"]
+def test_the_pages_and_tests_that_code_and_messages_name_exist() -> None:
+    paths = ["-e", r"docs/[a-zA-Z0-9/_-]+\.md", "-e", r"tests/[a-z/_]+/test_\w+\.py", "--", ":!tests/unit/tools"]
+    search = ["git", "grep", "-I", "--untracked", "--only-matching", "--extended-regexp", *paths]
     mentions = subprocess.run(search, cwd=ROOT, capture_output=True, text=True, check=False)
     if "not a git repository" in mentions.stderr:
         pytest.skip("this tree is not a git checkout")
