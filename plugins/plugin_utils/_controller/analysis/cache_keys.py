@@ -56,9 +56,14 @@ class RecordVersion(Struct, frozen=True):
     @property
     def findings_key(self) -> str:
         """The cache key of the findings, which also changes with the collection's checks and thresholds."""
-        role_texts = [path.read_text("utf-8") for path in _files_of_checks()]
-        definitions = [role_texts, str(mechanisms()), known_messages()]
-        return findings_key([self.first_collection, self.confirmation_rounds, *definitions])
+        return findings_key([self.first_collection, self.confirmation_rounds, _definitions_key()])
+
+
+@cache
+def _definitions_key() -> str:
+    """Return a hash of the collection's checks, thresholds and known messages, which a process loads only once too."""
+    role_texts = [path.read_text("utf-8") for path in _files_of_checks()]
+    return _digest([role_texts, str(mechanisms()), known_messages()])
 
 
 def _files_of_checks() -> list[Path]:
@@ -99,5 +104,8 @@ def findings_key(inputs: object) -> str:
 
     `inputs` is hashed as JSON, using str() for values that JSON cannot represent.
     """
-    text = json.dumps([code_version(), inputs], sort_keys=True, default=str)
-    return hashlib.sha256(text.encode()).hexdigest()
+    return _digest([code_version(), inputs])
+
+
+def _digest(data: object) -> str:
+    return hashlib.sha256(json.dumps(data, sort_keys=True, default=str).encode()).hexdigest()

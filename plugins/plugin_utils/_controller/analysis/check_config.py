@@ -21,6 +21,7 @@ from ..checks import Check, CheckError, compile_checks, load_checks
 from ..diagnosis.check_details import CheckDetails
 from ..diagnosis.waivers import WaiverRule, load_waivers
 from ..expectations.file import Expectation, load_expectations
+from ..grouping import group_by
 from ..model import EXPECTATIONS_CHECK, Finding
 from ..record.commands import only_for_other_layers
 from ..record.record import Record
@@ -147,7 +148,11 @@ class CheckConfig(Struct, frozen=True, dict=True):
 
     def checks_of(self, *wanted_roles: str) -> list[Check]:
         """Return the selected checks that these roles evaluate, in the order of the roles."""
-        return [check for role in wanted_roles for check in self.checks if role_of(check) == role and check.id not in self.unselected]
+        return [check for role in wanted_roles for check in self._selected_by_role.get(role, ())]
+
+    @cached_property
+    def _selected_by_role(self) -> Mapping[str, Sequence[Check]]:
+        return group_by((check for check in self.checks if check.id not in self.unselected), role_of)
 
 
 @lru_cache(maxsize=1)

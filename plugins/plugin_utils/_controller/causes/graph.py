@@ -166,7 +166,8 @@ class Graph:
         causes_by_check = self._by_check(causes)
         effects_by_check = self._by_check(effects)
         for edge in edges:
-            self._apply_edge(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
+            if edge.effect in effects_by_check:
+                self._apply_edge(edge, causes_by_check[edge.cause], effects_by_check[edge.effect], from_warning)
 
     def _apply_edge(self, edge: Edge, causes: Sequence[int], effects: Sequence[int], from_warning: bool) -> None:
         """Apply one edge: link the cause and effect nodes that meet its conditions and share a join key, such as the same host.

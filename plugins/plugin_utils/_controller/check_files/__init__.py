@@ -27,13 +27,16 @@ class ByCheck[Section: (Traits, Reporting)]:
     def __init__(self, sections: Mapping[str, Section], defaults: Section) -> None:
         self._sections: Mapping[str, Section] = sections
         self._defaults: Section = defaults
+        self._by_key: dict[str, Mapping[str, Any]] = {}
 
     def __getitem__(self, check: str) -> Section:
         return self._sections.get(check, self._defaults)
 
-    def having(self, key: str) -> dict[str, Any]:
+    def having(self, key: str) -> Mapping[str, Any]:
         """Return {check ID: value} for the checks that set this key to a true or non-empty value, in the order of the checks."""
-        return {check: getattr(section, key) for check, section in self._sections.items() if getattr(section, key)}
+        if key not in self._by_key:
+            self._by_key[key] = {check: value for check, section in self._sections.items() if (value := getattr(section, key))}
+        return self._by_key[key]
 
 
 class Content(Struct, frozen=True):

@@ -41,7 +41,8 @@ _TITLE = "# midonet.diagnostics evidence "
 _HOST = "# host "
 _HEADER_LIKE = re.compile(r"^(\\*====)", re.MULTILINE)
 _ESCAPED = re.compile(r"^\\(\\*====)", re.MULTILINE)
-_HEADER = re.compile(r"^====[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)([ \t].*|[ \t\r]*)$\n?", re.MULTILINE)
+# With ^ in place of the lookbehind, `re` would try the pattern at every character instead of searching for its literal start.
+_HEADER = re.compile(r"(?m)====(?<![^\n]====)[ \t]+(stderr|end|[A-Za-z][A-Za-z0-9_]*(?:\.[A-Za-z0-9_-]+)+)([ \t].*|[ \t\r]*)$\n?")
 _BLANKS = re.compile(r"\s+")
 _NO_FINAL_NEWLINE = "no-final-newline"
 # For the fast parser: the most common forms of the lines that append() writes.
