@@ -65,6 +65,7 @@ class Guest:
         """Run a playbook from this machine. Records go into `work`."""
         inventory = work / "inventory.json"
         inventory.write_text(json.dumps(_inventory(unpack(RECORD, work))))
+        (work / "ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.05\n")  # it mostly waits for the guest
         environment = {
             "HOME": str(work),
             "PATH": os.environ["PATH"],

@@ -31,6 +31,7 @@ TIMEOUT_S = 240
 
 
 def load_ansible() -> None:
+    constants.DEFAULT_INTERNAL_POLL_INTERVAL = 0.01  # as in our ansible.cfg, which most tests do without
     loader.init_plugin_loader()
     # Each program would call it again, and get a warning.
     ansible.cli.init_plugin_loader = lambda *_paths: None
