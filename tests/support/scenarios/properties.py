@@ -19,6 +19,7 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.an
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.build import diagnosis as build_diagnosis
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.entries import entry_key
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.waivers import WaiverRule
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.model import Finding
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.record.incidents import Cloud, IncidentLog, encode
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis import Analysis, Diagnosis
 from msgspec.structs import replace
@@ -86,13 +87,29 @@ def _losses(diagnosis: Diagnosis) -> set[tuple[str, str]]:
 
 
 def _suppressions(analysis: Analysis) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield a waiver of each check that has a finding, the fault's own included, and maintenance of each host."""
+    """Yield a waiver of each check that has a finding, the fault's own included, and maintenance, for each kind of host."""
     findings = [finding for results in analysis.findings.by_role.values() for finding in results.reported()]
     places = sorted({(finding.check, finding.subject.host or "*") for finding in findings if finding.status != "unknown"})
-    for check, host in [*places, ("*", "*")]:
+    hosts = _distinct_hosts(analysis, findings)
+    alike = set(analysis.record.hosts()).difference(hosts)
+    for check, host in [*(place for place in places if place[1] not in alike), ("*", "*")]:
         yield f"a waiver of {check} on {host}", {"waivers": [WaiverRule(check=check, host=host, reason="known", until=datetime.date.max)]}
-    for host in analysis.record.hosts():
+    for host in hosts:
         yield f"maintenance of {host}", {"maintenance": [host]}
+
+
+def _distinct_hosts(analysis: Analysis, findings: list[Finding]) -> list[str]:
+    """Return one of all hosts that have the same groups, the same part in the same findings, and lose the same functions."""
+
+    def traits(host: str) -> frozenset[object]:
+        own = {(finding.check, finding.status) for finding in findings if finding.subject.host == host}
+        as_peer = {(finding.check, finding.status, "peer") for finding in findings if finding.subject.peer == host}
+        causes = analysis.diagnosis["causes"]
+        lost = {(cause["number"], name) for cause in causes for name, places in cause["impact"]["functions"].items() if host in places}
+        has_affected_vms = {cause["number"] for cause in causes if host in cause["impact"]["hosts"]}
+        return frozenset((*analysis.record.host(host).groups, *own, *as_peer, *lost, *has_affected_vms))
+
+    return list({traits(host): host for host in analysis.record.hosts()}.values())
 
 
 def _diagnosis_with(analysis: Analysis, **options: Any) -> Diagnosis:
