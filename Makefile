@@ -70,9 +70,11 @@ demo-real: setup ## diagnose a record of a cloud with real MidoNet agents (RECOR
 quick: ruff ## ruff, and the tests of the files that differ from BASE (default: main), committed or not
 	@.venv/bin/python tools/quick.py $(or $(BASE),main) $(side_by_side) $(ARGS)
 
+# Collecting the other files would take seconds in each worker.
+with_representatives = $(shell grep -rl --include='test_*.py' mark.representative tests/scenarios tests/analysis tests/playbooks)
 test: .venv/.lint ## the quick linters, the unit tests, a sample of the scenarios and analyses, and each playbook once (no root)
 	@$(MAKE) -j2 -k $(sync) $(quick_linters) dense_files="$(changed_plugins)"
-	@$(MAKE) units waiting=0 ARGS='-m "unit or representative" tests/unit tests/scenarios tests/analysis tests/playbooks'
+	@$(MAKE) units waiting=0 ARGS='-m "unit or representative" tests/unit $(with_representatives)'
 
 test-all: setup-test ## the gate: all linters and tests, but no part that has passed on the same files
 	@.venv/bin/python tools/gate.py

@@ -2,11 +2,12 @@
 
 import gc
 import json
-import time
 from importlib import import_module
+from types import SimpleNamespace
 
 import pytest
 import yaml
+from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.analysis import gc_tuning
 from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.diagnosis.cloud_functions import Functions
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
@@ -15,10 +16,12 @@ pytest.register_assert_rewrite("tests.support")
 # Importing the package makes the roles' programs importable.
 import_module("tests.support")
 
-pytest_plugins = ["tests.support.pid_namespace"]
+pytest_plugins = ["tests.support.sandbox"]
 
 # Ten thousand tests and their cached fleets are millions of objects, which the garbage collector would examine again and again.
-gc.set_threshold(100_000, 20, 100)
+# So each test freezes what the earlier ones have left, and an analysis must not thaw that.
+gc.set_threshold(1_000_000, 20, 100)
+gc_tuning.gc = SimpleNamespace(**vars(gc) | {"freeze": lambda: None, "unfreeze": lambda: None})
 
 # The tests read several thousand lines of YAML with safe_load(), which is ten times as fast with libyaml.
 yaml.SafeLoader = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
@@ -29,9 +32,6 @@ settings.register_profile("thorough", max_examples=500, deadline=None)
 settings.load_profile("quick")
 # Hypothesis would search all our modules for constants to try. That takes seconds, and any edit would change the examples.
 providers._get_local_constants = lambda: providers._local_constants
-
-_COLLECTION_INTERVAL_S = 45  # of processor time
-_LAST_COLLECTION = pytest.StashKey[float]()
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -79,14 +79,7 @@ def _check_diagnoses_of_playbooks(request: pytest.FixtureRequest):
             _assert_agreement(diagnosis["causes"], diagnosis["functions"])
 
 
-def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Collect garbage now and then. An analysis pauses the collector, so its topology would otherwise keep its memory and threads."""
-    stash = item.config.stash
-    if time.process_time() - stash.get(_LAST_COLLECTION, 0.0) > _COLLECTION_INTERVAL_S:
-        gc.collect()
-        stash[_LAST_COLLECTION] = time.process_time()
-
-
-def pytest_sessionfinish() -> None:
-    """Freeze all objects, because pytest ends with five full garbage collections that would examine every cached fleet."""
+def pytest_runtest_setup() -> None:
+    """Free the last test's topologies with their threads, and keep later collections from examining what has survived."""
+    gc.collect()
     gc.freeze()

@@ -57,8 +57,9 @@ def _target(name: str, ignores: Sequence[str] = ()) -> Part:
     return Part(name, ["make", name], ignores)
 
 
-def _folder(name: str, ignores: Sequence[str] = ()) -> Part:
-    return Part(f"tests/{name}", ["make", "units", f"ARGS=-rfEs --durations=5 tests/{name}"], ignores)
+def _folder(name: str, ignores: Sequence[str] = (), waiting: int = 0) -> Part:
+    """Describe a folder of tests. `waiting` is the number of workers beyond one for each processor."""
+    return Part(f"tests/{name}", ["make", "units", f"waiting={waiting}", f"ARGS=-rfEs --durations=5 tests/{name}"], ignores)
 
 
 def _tests_beside(own: str) -> list[str]:
@@ -94,9 +95,9 @@ TESTS = (
     _target("artefact", _NO_SOURCE),
     _target("molecule", (*_ALL_TESTS, _PINS, *_PROSE)),
     _folder("scenarios", (*_tests_beside("scenarios"), *_PROSE)),
-    _folder("analysis", _tests_beside("analysis")),
     _folder("playbooks", (*_tests_beside("playbooks"), _PINS)),
-    _folder("integration", (*_tests_beside("integration"), _PINS)),
+    _folder("integration", (*_tests_beside("integration"), _PINS), waiting=2),
+    _folder("analysis", _tests_beside("analysis")),
 )
 
 

@@ -15,6 +15,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 
 from tests.support.records import unpack
 
+pytestmark = pytest.mark.representative
+
 
 @pytest.mark.parametrize(
     ("record_name", "beginning"),

@@ -16,6 +16,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 from tests.support.clouds import real_neutron, recorded_cloud, recorded_nsdb
 
+pytestmark = pytest.mark.representative
+
 RECORDINGS = ("5.6.0-every-kind", "5.6.0-agents", "2015.06-every-kind", "2015.06-agents", "5.6.0-neutron")
 
 # From the API, only the requested groups are known.

@@ -25,6 +25,8 @@ from real_records import extract_recording
 from tests.support import ROOT, TESTS
 from tests.support.runs.live_runs import begin, dated, finish, log_in, open_incidents
 
+pytestmark = pytest.mark.representative
+
 
 @pytest.fixture(scope="module")
 def stored(tmp_path_factory: pytest.TempPathFactory) -> Path:

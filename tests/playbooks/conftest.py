@@ -11,6 +11,14 @@ from tests.support.runs.in_process import InProcess
 from tests.support.runs.runner import AnsibleRunner, ForkServers
 
 
+@pytest.fixture(autouse=True, scope="session")
+def _quick_java() -> Iterator[None]:
+    """These tests' ZooKeeper servers end too soon to gain from the optimising compiler, or from a parallel garbage collector."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+        yield
+
+
 @pytest.fixture(scope="session")
 def fork_servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ForkServers]:
     servers = ForkServers(tmp_path_factory.mktemp("servers"))

@@ -18,6 +18,8 @@ from tests.support import RECORDED
 from tests.support.checks.check_cases import CaseEdit
 from tests.support.checks.small_fleet import CHECKS, evaluate, hosts_with
 
+pytestmark = pytest.mark.representative
+
 LABELS = {host: {"role": healthy.host(host)["groups"][0]} for host in healthy.NAMES}
 ZOOKEEPER_CLIENTS = (*healthy.AGENTS, "a1")
 PEERS_OF_C1 = [host for host in healthy.AGENTS if host != "c1"]

@@ -18,6 +18,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils.analysis impor
 
 from tests.support import TESTS
 
+pytestmark = pytest.mark.representative
+
 # In this record, a link has no carrier, and the disk of a ZooKeeper server is full.
 DEMO = TESTS / "inventories/demo-record"
 OWN_CHECKS = """

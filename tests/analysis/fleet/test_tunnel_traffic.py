@@ -17,6 +17,8 @@ from simulator import healthy
 from tests.support.checks.collected_hosts import CollectedHost
 from tests.support.checks.small_fleet import evaluate
 
+pytestmark = pytest.mark.representative
+
 DELIVERY = "overlay.tunnel.delivery"
 LARGE = "overlay.tunnel.large"
 BOOTED = 1_800_000_000

@@ -21,6 +21,8 @@ from tests.support.clouds.known_clouds import CLOUDS
 from tests.support.clouds.recorded_cloud import uuid
 from tests.support.scenarios import schema
 
+pytestmark = pytest.mark.representative
+
 WEB1 = uuid("port:web1")
 
 

@@ -26,6 +26,8 @@ from ansible_collections.midonet.diagnostics.plugins.plugin_utils._controller.to
 
 from tests.support.clouds import recorded_cloud
 
+pytestmark = pytest.mark.representative
+
 NO_FINDINGS = {"functions": [], "causes": [], "warnings": [], "unknown": [], "provisional": []}
 WEB1, GATEWAY, OUTSIDE = "10.0.1.11", "10.0.1.1", "192.0.2.200"
 

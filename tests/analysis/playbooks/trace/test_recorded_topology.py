@@ -37,6 +37,8 @@ from tests.support.traces.flows import DROPPING
 from tests.support.traces.layout import HTTP
 from tests.support.traces.two_vms import EXTERNAL, VM_B, TwoHosts, VmOnHost, tool_results
 
+pytestmark = pytest.mark.representative
+
 POSTGRES, SSH = Service(TCP, 5432), Service(TCP, 22)
 FLOATING_IP_OF_WEB1, FLOATING_IP_OF_DB1 = "203.0.113.21", "203.0.113.22"
 LOAD_BALANCER = "10.0.1.50"
