@@ -75,12 +75,12 @@ _NO_SOURCE = (*_ALL_TESTS, "tests/scenarios/*", "tests/support/*")
 
 LINTERS = (
     _target("ruff"),
+    _target("sanity", (*_NO_SOURCE, "docs/*")),  # it takes as long as all the others
     _target("shellcheck", _NO_SOURCE),
     _target("imports", (*_NO_SOURCE, *_PROSE)),
     _target("changelog", _NO_SOURCE),
     _target("generated", _ALL_TESTS),
     _target("density", (*_NO_SOURCE, *_PROSE)),
-    _target("sanity", (*_NO_SOURCE, "docs/*")),
     _target("mypy", (*_NO_SOURCE, *_PROSE)),
     _target("ansible-lint", _NO_SOURCE),
     _target("yamllint", _ALL_TESTS),
@@ -178,5 +178,6 @@ def report(results: dict[str, Result], must_run: bool) -> int:
 if __name__ == "__main__":
     os.chdir(ROOT)
     # Otherwise `make test-all ARGS="-k name"` would pass for the whole of a part.
-    os.environ.pop("MAKEFLAGS", None)
+    for variable in ("MAKEFLAGS", "MAKELEVEL"):
+        os.environ.pop(variable, None)
     sys.exit(report(run_all(LINTERS, LIVE, TESTS), must_run=bool(os.environ.get("CI")) and os.getuid() == 0))

@@ -13,7 +13,7 @@ from tests.support.runs.runner import AnsibleRunner, ForkServers
 
 @pytest.fixture(autouse=True, scope="session")
 def _quick_java() -> Iterator[None]:
-    """These tests' ZooKeeper servers end too soon to gain from the optimising compiler, or from a parallel garbage collector."""
+    """Spare the ZooKeeper servers the optimising compiler and the parallel garbage collector. They end too soon to gain from them."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
         yield
