@@ -104,12 +104,17 @@ TESTS = (
 def files() -> dict[str, str]:
     """Return the mode and a hash of each file that git does not ignore."""
     names = subprocess.check_output(["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], text=True).split("\0")
-    paths = (Path(name).absolute() for name in names)
-    return {name: _digest(path, path.stat().st_ctime_ns) for name, path in sorted(zip(names, paths, strict=True)) if path.is_file()}
+    return {name: _digest(Path(name).absolute()) for name in sorted(names) if Path(name).is_file()}
+
+
+def _digest(file: Path) -> str:
+    changed_at = file.stat().st_ctime
+    # Two writes in one tick of the file system's clock have the same time.
+    return _cached_digest(file, changed_at if time.time() - changed_at > 2 else time.monotonic_ns())
 
 
 @cache
-def _digest(file: Path, _changed_at_ns: int) -> str:
+def _cached_digest(file: Path, _version: float) -> str:
     return f"{file.stat().st_mode} {hashlib.sha256(file.read_bytes()).hexdigest()}"
 
 
