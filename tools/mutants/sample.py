@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import hashlib
+import io
+import tokenize
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -53,7 +55,8 @@ def draw(tree: Path, count: int, seed: int) -> list[Mutant]:
 
 
 def _mutants_of(tree: Path, file: Path) -> Iterator[Mutant]:
-    wrapper = MetadataWrapper(cst.parse_module((tree / file).read_text("utf-8")))
+    source, templates = _without_templates((tree / file).read_text("utf-8"))
+    wrapper = MetadataWrapper(cst.parse_module(source))
     parents, positions, code_of = wrapper.resolve(ParentNodeProvider), wrapper.resolve(PositionProvider), wrapper.module.code_for_node
     for node in parents:
         for changed in _changes_of(node):
@@ -65,7 +68,19 @@ def _mutants_of(tree: Path, file: Path) -> Iterator[Mutant]:
                 continue
             mutated = changed if expression is node else expression.deep_replace(node, changed)
             start, end = positions[expression].start, positions[expression].end
-            yield Mutant(file, function, (start.line, start.column, end.line, end.column), code_of(expression), code_of(mutated))
+            span = (start.line, start.column, end.line, end.column)
+            if not any(span[:2] <= place < span[2:] for place in templates):
+                yield Mutant(file, function, span, code_of(expression), code_of(mutated))
+
+
+def _without_templates(source: str) -> tuple[str, list[tuple[int, int]]]:
+    """Turn t-strings into f-strings, because libcst cannot parse two in a row. Return the text, and the line and column of each."""
+    lines = source.split("\n")
+    starts = [token for token in tokenize.generate_tokens(io.StringIO(source).readline) if token.type == tokenize.TSTRING_START]
+    for token in starts:
+        line, column = token.start
+        lines[line - 1] = lines[line - 1][:column] + lines[line - 1][column:].replace("t", "f", 1)
+    return "\n".join(lines), [token.start for token in starts]
 
 
 def _changes_of(node: cst.CSTNode) -> Iterator[cst.CSTNode]:
