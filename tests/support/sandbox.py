@@ -5,7 +5,7 @@
 The collector looks for services among all processes, so it would take a lab's agent or another test's ZooKeeper for this host's. Only root
 can make the namespace, and only root can look into those processes.
 
-The tests write and delete over ten gigabytes of small files, which takes a sixth of their time on a disk.
+The tests write and delete gigabytes of small files, which is slow on a disk.
 """
 
 from __future__ import annotations
